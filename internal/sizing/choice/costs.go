@@ -26,8 +26,10 @@ type Costs struct {
 	Log time.Duration
 	// Copy is the time to copy 1,000 bytes of state.
 	Copy time.Duration
-	// Item is the time to encode, carry and decode one event, publication or observation.
+	// Item is the time to encode, carry and decode one event or publication.
 	Item time.Duration
+	// Decode is the time in which the recorder receives and decodes one observation.
+	Decode time.Duration
 	// Ghost is the time to apply one publication to a ghost.
 	Ghost time.Duration
 	// Slice is the overhead of a time slice, not counting its events and Lock.
@@ -64,6 +66,7 @@ func Usual(latency time.Duration) Costs {
 		Log:          30 * time.Nanosecond,
 		Copy:         100 * time.Nanosecond,
 		Item:         400 * time.Nanosecond,
+		Decode:       60 * time.Nanosecond,
 		Ghost:        250 * time.Nanosecond,
 		Lock:         time.Microsecond,
 		Survey:       250 * time.Nanosecond,

@@ -159,10 +159,10 @@ func (p *Period) summing() float64 {
 }
 
 // recordingOnNodes returns the seconds of recording that the nodes share, those in which the
-// recorder's workers decode, and the recorder's others. Each node formats its rows.
+// recorder's workers decode and merge, and the recorder's others. Each node formats its rows.
 func (p *Period) recordingOnNodes(c choice.Costs) (shared, decoding, rest float64) {
 	others := float64(p.Observations - p.Summed)
-	return each(float64(p.Rows), c.Row), each(others, c.Item), each(others, c.Merge) + p.Recording.Seconds() - p.summing()
+	return each(float64(p.Rows), c.Row), each(others, c.Decode+c.Merge), p.Recording.Seconds() - p.summing()
 }
 
 // sent returns the bytes that go to other nodes. Each node's share of the tiles is taken to be a

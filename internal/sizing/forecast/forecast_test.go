@@ -73,7 +73,8 @@ func TestEachCostGoesIntoItsTerm(t *testing.T) {
 		{choice.Costs{Latency: 1000 * us}, Time{Waiting: 0.05, Cuts: 0.005 * cutMessages}},
 		{choice.Costs{Message: 1000 * us}, Time{Waiting: 0.1, Cuts: 0.01 * cutMessages}},
 		{choice.Costs{Report: 1000 * us}, Time{Waiting: 0.6, Cuts: 0.04 * cutMessages}},
-		{choice.Costs{Item: us}, Time{Messages: 2, Recording: 4}},
+		{choice.Costs{Item: us}, Time{Messages: 2}},
+		{choice.Costs{Decode: us}, Time{Recording: 4}},
 		{choice.Costs{Ghost: us}, Time{Ghosts: 2}},
 		{choice.Costs{Survey: us}, Time{Cuts: 10}},
 		{choice.Costs{Survey: us, ParallelCuts: 0.5}, Time{Cuts: 7.5}},
@@ -93,7 +94,8 @@ func TestEachCostGoesIntoItsTerm(t *testing.T) {
 			}
 		}
 	}
-	if got := p.time(l, choice.Costs{Merge: 20 * us}, false).Total(); !near(got, 160, 1e-9) {
+	p.Recording = 160 * time.Second
+	if got := p.time(l, choice.Costs{}, false).Total(); !near(got, 160, 1e-9) {
 		t.Errorf("%v s, although the recorder takes 160", got)
 	}
 }
