@@ -53,16 +53,13 @@ func (g *geometry) Bearing(from, to sim.Vec) float64 {
 
 // Heading returns a level motion along a course that never stops.
 func (g *geometry) Heading(from sim.Vec, course, speed float64, start sim.Time) sim.Motion {
-	m := sim.Motion{
-		Start: start,
-		Stop:  sim.Never,
-		From:  from,
-		Vel:   sim.Vec{X: math.Mod(math.Mod(course, 360)+360, 360), Y: speed},
+	m := sim.Motion{Start: start, Stop: sim.Never, From: from}
+	if g.earth {
+		m.Vel = sim.Vec{X: math.Mod(math.Mod(course, 360)+360, 360), Y: speed}
+		return m
 	}
-	if !g.earth {
-		sin, cos := fp.Sincos(course * degree)
-		m.Vel = sim.Vec{X: speed * sin, Y: speed * cos}
-	}
+	sin, cos := fp.Sincos(course * degree)
+	m.Vel = sim.Vec{X: speed * sin, Y: speed * cos}
 	return m
 }
 
