@@ -50,6 +50,16 @@ func (c *Cluster) members() (nodes []control.Node, doubt time.Duration) {
 	return nodes, doubt
 }
 
+// Settled returns the present list for Events.Members, or nil until this node has announced that it
+// belongs to a cluster. Before that, the list has nodes alive that are about to count as outsiders.
+func (c *Cluster) Settled() []control.Node {
+	if self := c.gossip.peer(c.c.Name); self == nil || !self.meta.bootstrapped {
+		return nil
+	}
+	nodes, _ := c.members()
+	return nodes
+}
+
 // Leader returns the leader's name and term as far as this node knows, or "" and 0.
 func (c *Cluster) Leader() (name string, term uint64) {
 	if rep := c.replica(); rep != nil {

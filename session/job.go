@@ -67,7 +67,11 @@ func PrepareOutline(ctx context.Context, name string, o Options) (s api.Submissi
 	if o.From != "" {
 		return s, nil, nil
 	}
-	if p, err = o.request().Pack(ctx, plan.Outline); err != nil {
+	keep := o.Internal.Keep
+	if keep == nil {
+		keep = plan.Outline
+	}
+	if p, err = o.request().Pack(ctx, keep); err != nil {
 		return s, nil, err
 	}
 	if err := o.accept(p); err != nil {

@@ -50,7 +50,13 @@ type checked struct {
 // check sets a submission up as the job's members will, and repeats the samples of other programs.
 func (b backend) check(ctx context.Context, bundle []byte, c *check) (out checked, err error) {
 	c.HasAgentPlace = b.exec.storage.hasAgentPlace()
+	own := b.config.spare.Take(c.Name, bundle, c.Spec)
 	switch p := &b.config.brief; {
+	case own != nil && c.From == nil && c.Client == nil && !c.Spec.Sweep: // No sample will use it up.
+		out = c.ofRun(ctx, func() (*plan.Plan, error) { return own, nil })
+		if out.Refusal == nil {
+			b.config.spare.Put(own)
+		}
 	case p.MostRegions > 0 && !c.Spec.Sweep:
 		out.Job = control.Submit{MostRegions: p.MostRegions, Pace: p.Pace, Client: accepted(c.Client)}
 	case b.runsAside(bundle, c.Spec):
@@ -58,7 +64,7 @@ func (b backend) check(ctx context.Context, bundle []byte, c *check) (out checke
 	case c.Spec.Sweep:
 		out = c.ofSweep(ctx, func() (*sweep.Sweep, error) { return b.unpackSweep(bundle) })
 	default:
-		out = c.ofRun(ctx, bundle, b.unpacker(), b.config.Models)
+		out = c.ofRun(ctx, c.unpacking(bundle, b.unpacker(), b.config.Models))
 	}
 	for _, warning := range out.Warnings {
 		b.config.logger().Warn(warning, "run", c.From.Run)
@@ -100,7 +106,7 @@ func serveCheck(node *crash.Pipe, o *asideOrders, unpacker plan.Unpacker, models
 				return session.UnpackSweepFrom([]string{o.Store}, o.Bundle, models)
 			})
 		} else {
-			out = o.Check.ofRun(ctx, o.Bundle, unpacker, models)
+			out = o.Check.ofRun(ctx, o.Check.unpacking(o.Bundle, unpacker, models))
 		}
 		answer, err := json.Marshal(out)
 		if err != nil {
@@ -111,10 +117,14 @@ func serveCheck(node *crash.Pipe, o *asideOrders, unpacker plan.Unpacker, models
 	_, _ = node.Receive()
 }
 
-func (c *check) ofRun(ctx context.Context, bundle []byte, unpacker plan.Unpacker, models []sim.Model) checked {
+func (c *check) unpacking(bundle []byte, unpacker plan.Unpacker, models []sim.Model) func() (*plan.Plan, error) {
+	return func() (*plan.Plan, error) { return unpacker.UnpackOutline(c.Name, bundle, models, c.Spec) }
+}
+
+func (c *check) ofRun(ctx context.Context, open func() (*plan.Plan, error)) checked {
 	var out checked
 	err := guardUntil(ctx, "the scenario's setup", func() error {
-		p, err := unpacker.UnpackOutline(c.Name, bundle, models, c.Spec)
+		p, err := open()
 		if err != nil {
 			return err
 		}
@@ -128,14 +138,14 @@ func (c *check) ofRun(ctx context.Context, bundle []byte, unpacker plan.Unpacker
 		out.Job.WithinGhosts = node.RegionsWithinGhosts(p.Program)
 		out.Job.Pace = p.Pace
 		out.Job.Apart = control.ApartOf(p.Program)
-		out.Job.Team.Study = studyOf(p, api.Submission{Bundle: bundle, Spec: c.Spec})
+		out.Job.Team.Study = studyOf(p, api.Submission{Bundle: p.Bundle, Spec: c.Spec})
 		out.MayStretch = p.Program.Declared().Stretch.Most() > 1
 		out.WantsGovernor = p.WantsGovernor()
 		out.TakesClosing = p.TakesClosing()
 		out.Run = factsOf(p)
 		known := len(p.Scenario.Warnings)
 		isAffected := p.IsAffected(c.Sample) && p.Model.Version == c.Archived.ModelVersion
-		if err := checkResumable(p.Scenario, c.From, c.Archived.Identity(bundle)); err != nil && !isAffected {
+		if err := checkResumable(p.Scenario, c.From, c.Archived.Identity(p.Bundle)); err != nil && !isAffected {
 			return err
 		}
 		out.Warnings = p.Scenario.Warnings[known:]

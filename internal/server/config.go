@@ -18,6 +18,7 @@ import (
 	"github.com/simnode/simnode/internal/formats/secret"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/team"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/internal/server/crash"
 	"github.com/simnode/simnode/internal/server/internal/settings"
@@ -73,6 +74,8 @@ type Config struct {
 	Spin bool
 	// ownTables has the large tables of a rank or a local node. If it is nil, the archive has them.
 	ownTables scenario.TableStore
+	// spare is nil unless the node is a rank.
+	spare *plan.Spare
 	// Grace is how long Shutdown waits for a final checkpoint and for the handover of the node's
 	// regions. If it is 0, the node requests neither. It is also how long a call of the model may
 	// hold up the stop or suspension of a job; for that, 0 means 30 s.

@@ -64,6 +64,8 @@ type executorHost struct {
 	wake func()
 	// unpacker sets up the bundles of jobs.
 	unpacker plan.Unpacker
+	// spare is Config.spare.
+	spare *plan.Spare
 	// pagingFile creates a paging file.
 	pagingFile func() (*paging.File, error)
 	// archive is nil if the node has no archive.
@@ -224,7 +226,7 @@ func (e *executor) prepare(s *task, data []byte) error {
 		return err
 	}
 	spec := s.job.Spec
-	member := plan.Member{Job: s.job, Index: s.me}
+	member := plan.Member{Job: s.job, Index: s.me, Spare: e.spare}
 	member.Team.Workers = min(cmp.Or(s.job.Spec.Workers, e.workers), limits.Processors())
 	member.RegionsIn = e.brief.RegionsIn
 	member.ParsedIn = e.brief.ParsedIn

@@ -58,8 +58,10 @@ func (r *knownNodes) isAlive(name string) bool {
 }
 
 // working counts the nodes that could work for a job.
-func (r *knownNodes) working() (n int) {
-	for _, node := range r.all() {
+func (r *knownNodes) working() int { return countWorking(r.all()) }
+
+func countWorking(nodes []control.Node) (n int) {
+	for _, node := range nodes {
 		if node.Able() && !node.Draining {
 			n++
 		}

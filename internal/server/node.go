@@ -207,6 +207,7 @@ func (n *Node) wireComponents(boot string, late *lateLinks) {
 		brief:         c.brief,
 		pagingFile:    c.openPagingFile,
 		unpacker:      n.unpacker(),
+		spare:         n.config.spare,
 		job:           func(id string) *control.Job { return n.machine.state.Load().Job(id) },
 		commitCommand: n.commitCommand,
 		noteAttempt:   n.noteAttempt,

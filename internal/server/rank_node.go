@@ -54,6 +54,7 @@ type rankStarter struct {
 func (r *rankStarter) start(ctx context.Context, o rank.NodeOptions) (rank.Node, error) {
 	r.config.Dir = o.Dir
 	r.config.ownTables = o.Tables
+	r.config.spare = o.Spare
 	r.config.Control.Closing = o.Closing
 	r.config.takesAnyProgram = o.TakesAnyProgram
 	r.config.disposable = o.Disposable
@@ -98,6 +99,7 @@ type rankNode struct{ backend }
 func (n rankNode) Cluster() *cluster.Cluster              { return n.cluster }
 func (n rankNode) Nodes() []control.Node                  { return n.nodes.all() }
 func (n rankNode) Working() int                           { return n.nodes.working() }
+func (n rankNode) Joined() int                            { return countWorking(n.cluster.Settled()) }
 func (n rankNode) State() *control.State                  { return n.machine.state.Load() }
 func (n rankNode) Go(f func(context.Context))             { n.group.Go(func() { f(n.ctx) }) }
 func (n rankNode) Resign(ctx context.Context, why string) { n.resign(ctx, why) }

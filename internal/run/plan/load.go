@@ -49,6 +49,8 @@ type Internal struct {
 	Resident *Resident
 	// MayContinue is Request.MayContinue.
 	MayContinue bool
+	// Keep, unless nil, replaces Outline in session.PrepareOutline.
+	Keep sim.Keep
 	// JournalLimit, unless 0, is the size in bytes at which the journal of a run in this process is
 	// full. It lets tests reach a roll-over with few inputs.
 	JournalLimit int

@@ -72,11 +72,16 @@ type Member struct {
 	RegionsIn, ParsedIn string
 	// Team sets the member up.
 	Team parallel.Team
+	// Spare is nil unless the member is a rank.
+	Spare *Spare
 }
 
 // UnpackFor is UnpackOutline, but the program is likely to have the states that the member needs.
 func (u Unpacker) UnpackFor(m Member, bundle []byte, models []sim.Model) (*Plan, error) {
 	spec := SpecOf(m.Job)
+	if p := m.Spare.Take(m.Job.Name, bundle, spec); p != nil && m.Job.Restore == nil && u.Paging == nil {
+		return p, nil
+	}
 	options := overrides(models, spec)
 	options.Keep, options.Entities = m.likelyShare()
 	options.Team = m.Team
@@ -115,10 +120,15 @@ func (m Member) likelyShare() (keep sim.Keep, entities int) {
 			return m.shareOf(data), len(data) / 2
 		}
 	}
+	return KeepWhatFits(len(m.Job.Members)), 0
+}
+
+// KeepWhatFits returns the states that one of so many members keeps until it knows its share.
+func KeepWhatFits(members int) sim.Keep {
 	// The members may share a machine, and together take at most an eighth of its free memory.
-	room := footprint.Free() / 8 / uint64(max(len(m.Job.Members), 1))
+	room := footprint.Free() / 8 / uint64(max(members, 1))
 	room = min(max(room, OutlineBytes), spotcheck.MaxBytes)
-	return func(id sim.EntityID, size uintptr) bool { return uint64(id)*uint64(size) <= room }, 0
+	return func(id sim.EntityID, size uintptr) bool { return uint64(id)*uint64(size) <= room }
 }
 
 // shareOf returns the member's entities, given the content of a regionsFile.

@@ -90,7 +90,7 @@ func (r *rank) step(ctx context.Context, n Node, v *rivals) error {
 	if end, err := r.store.ending(ctx, state.ID); end != nil || err != nil {
 		return err
 	}
-	if job == nil && !v.mayStart(n.Working()) {
+	if job == nil && !v.mayStart(n.Joined()) {
 		return nil
 	}
 	if overtaken, err := r.store.isOvertaken(ctx); err != nil {

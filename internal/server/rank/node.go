@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/team"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -49,6 +50,8 @@ type NodeOptions struct {
 	Dir string
 	// Tables has the large tables of the rank's scenario.
 	Tables scenario.TableStore
+	// Spare has the rank's own setup of the scenario, until a node has used it.
+	Spare *plan.Spare
 	// Closing is set if the job archives a closing checkpoint.
 	Closing bool
 	// TakesAnyProgram is set if the job may use the work of other programs.
@@ -67,6 +70,8 @@ type Node interface {
 	Nodes() []control.Node
 	// Working counts the nodes that could work for a job.
 	Working() int
+	// Joined counts those of them that are known to belong to this node's cluster.
+	Joined() int
 	// Go runs f beside the node. The node ends f's context when it stops, and waits for f.
 	Go(f func(context.Context))
 

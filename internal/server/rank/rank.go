@@ -116,6 +116,7 @@ func (r *rank) execute(ctx context.Context, o session.Options) (end *rankwork.En
 	}
 	o.Nodes = r.config.JobNodes
 	o.Internal.MayContinue = true
+	o.Internal.Keep = plan.KeepWhatFits(r.config.JobNodes)
 	// The node has its own watch, so this one ends before the node starts.
 	watch := stuck.NewWatch()
 	ctx, leave := watch.Include(ctx)
@@ -158,6 +159,9 @@ func (r *rank) execute(ctx context.Context, o session.Options) (end *rankwork.En
 	}
 	endWatch()
 	r.warnOfMemory(p)
+	p.Spec.Pace = r.run.Spec.Pace // It is the same pace, in the words of the job.
+	r.node.Spare = new(plan.Spare)
+	r.node.Spare.Put(p)
 	dir, release, err := claimScratch(r.config)
 	if err != nil {
 		return nil, err
