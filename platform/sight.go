@@ -152,6 +152,10 @@ func (p *Platform) Near(radius float64, whom Selection) []sim.Seen {
 	return near[:n]
 }
 
+// Revision is sim.Context.Revision for the templates of a selection. It also grows when one of their
+// platforms changes its side or groups, or switches a part that has called Slot.Announce.
+func (p *Platform) Revision(whom Selection) uint64 { return p.context.Revision(whom.kindsIn(p.world)) }
+
 // appendConditions appends conditions that all platforms meet which a selection chooses now.
 func (p *Platform) appendConditions(list []sim.Condition, s *selection) []sim.Condition {
 	var otherSides uint32

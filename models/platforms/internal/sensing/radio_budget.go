@@ -20,6 +20,8 @@ type budget struct {
 	arrive sim.Event[wave]
 	// snr is the signal-to-noise ratio of the last message received, in dB.
 	snr platform.State[float64]
+	// isStill is set if there are jammers, and neither they nor the radio can move.
+	isStill bool
 }
 
 // wave is a packet together with the signal that carries it to the receiver.
@@ -50,14 +52,44 @@ func (r *radio) installBudget() {
 			if !slot.Working(p) || r.networkOf(p) != w.Packet.Network {
 				return
 			}
-			noise := b.noiseToward(p, w.From, b.jams(p, w.Frequency))
-			if snr := w.Power / noise; snr >= b.least {
+			if snr := w.Power / b.noiseWith(p, &w); snr >= b.least {
 				*b.snr.Of(p) = toDecibels(snr)
 				r.receive(p, w.Packet)
 			}
 		})
 	platform.Attribute(slot, "snr", "dB", "the signal-to-noise ratio of the last message that it received",
 		func(p *platform.Platform) float64 { return *b.snr.Of(p) })
+}
+
+// reception is all that the noise of a radio depends on, if the budget has isStill set.
+type reception struct {
+	// revision is that of the jammers.
+	revision  uint64
+	frequency float64
+	// from is zero unless the antenna has a beam.
+	from sim.Vec
+}
+
+// lastNoise is the sim.Memo that saves adding up the same jammers for each message.
+type lastNoise struct {
+	reception
+	noise float64
+}
+
+// noiseWith returns the total noise in W while the radio receives a wave.
+func (b *budget) noiseWith(p *platform.Platform, w *wave) float64 {
+	if !b.isStill {
+		return b.noiseToward(p, w.From, b.jams(p, w.Frequency))
+	}
+	now := reception{revision: p.Revision(b.jamming), frequency: w.Frequency}
+	if b.beamwidth < 360 {
+		now.from = w.From
+	}
+	last := sim.Memo[lastNoise](p.Context(), b)
+	if last.reception != now { // no frequency is 0, so a new memo never matches
+		*last = lastNoise{now, b.noiseToward(p, w.From, b.jams(p, w.Frequency))}
+	}
+	return last.noise
 }
 
 // matchBudgets drops the peers that the radio cannot talk to because only one of the two has a
@@ -91,6 +123,10 @@ func (r *radio) matchBudgets() {
 			r.slot, r.peers[i].slot)
 	}
 	b.findJammers(frequencies...)
+	r.slot.Later(func() { // after the other parts have declared what they move or carry
+		canMove := func(e *emitter) bool { return e.slot.CanMove() }
+		b.isStill = b.jammers != nil && !r.slot.CanMove() && !slices.ContainsFunc(b.jammers, canMove)
+	})
 	if r.set.Range.Word() != "" {
 		r.slot.Looks(r.sight.groundReach(b.reach))
 	}
