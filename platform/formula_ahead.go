@@ -58,6 +58,9 @@ func (f Formula[T]) Inputs(p *Platform) (hash uint64, complete bool) {
 // Platform.Now, which may be a later time, and motion is that of its position. NextTurn draws
 // nothing from the platform's stream.
 func (f Formula[T]) NextTurn(p *Platform, limit sim.Time, motion sim.Motion, record func() T) sim.Time {
+	if p.Now() >= limit {
+		return sim.Never
+	}
 	search := turnSearch{p: p, motion: motion, compute: func() float64 { return f.Of(p, record()) }}
 	return search.run(limit)
 }
@@ -69,6 +72,9 @@ type turnSearch struct {
 	compute func() float64
 	// path is that of the decisions at present.
 	path uint64
+	// outlooks serve the calls of at in turn, and latest is the index of the one that served last.
+	outlooks [2]outlook
+	latest   int
 }
 
 // outlook is the formula at one time.
@@ -77,8 +83,11 @@ type outlook struct {
 	fails, isFinite bool
 }
 
+// at computes the formula at a time. The result is valid until the second call from now.
 func (s *turnSearch) at(t sim.Time) *outlook {
-	o := &outlook{Trace: script.Trace{Motion: s.motion, Until: sim.Never}}
+	s.latest = 1 - s.latest
+	o := &s.outlooks[s.latest]
+	*o = outlook{Trace: script.Trace{Motion: s.motion, Until: sim.Never, Margins: o.Margins[:0]}}
 	o.fails = !s.p.try(func(f *script.Frame) {
 		f.Now = t
 		f.Trace = &o.Trace
@@ -93,7 +102,7 @@ func (s *turnSearch) run(limit sim.Time) sim.Time {
 	from := s.p.Now()
 	present := s.at(from)
 	switch {
-	case from >= limit || present.fails:
+	case present.fails:
 		return sim.Never
 	case present.isFinite:
 		return from
@@ -126,9 +135,10 @@ func (s *turnSearch) firstTurn(from, to sim.Time) sim.Time {
 		turn = firstTime(from, to, turned)
 		to = turn - 1
 	}
-	for i, shrinks := range s.shrinking(from) {
+	var atFirst, atLater [8]bool // room for the margins of most formulas
+	for i, shrinks := range s.appendShrinking(atFirst[:0], from) {
 		hasPassed := func(t sim.Time) bool {
-			margins := s.shrinking(t)
+			margins := s.appendShrinking(atLater[:0], t)
 			return i >= len(margins) || !margins[i]
 		}
 		end := to - sim.Time(slopeStep)
@@ -143,17 +153,16 @@ func (s *turnSearch) firstTurn(from, to sim.Time) sim.Time {
 	return turn
 }
 
-// shrinking reports for each margin whether it is getting smaller at a time. It returns nil if the
-// decisions differ from those at present around that time.
-func (s *turnSearch) shrinking(t sim.Time) []bool {
+// appendShrinking appends for each margin whether it is getting smaller at a time. It appends
+// nothing if the decisions differ from those at present around that time.
+func (s *turnSearch) appendShrinking(shrinks []bool, t sim.Time) []bool {
 	before := s.at(t)
 	after := s.at(t.Add(slopeStep))
 	if s.hasTurned(before) || s.hasTurned(after) || len(before.Margins) != len(after.Margins) {
-		return nil
+		return shrinks
 	}
-	shrinks := make([]bool, len(before.Margins))
-	for i := range shrinks {
-		shrinks[i] = math.Abs(after.Margins[i]) < math.Abs(before.Margins[i])
+	for i := range before.Margins {
+		shrinks = append(shrinks, math.Abs(after.Margins[i]) < math.Abs(before.Margins[i]))
 	}
 	return shrinks
 }
