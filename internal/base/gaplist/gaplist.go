@@ -156,7 +156,7 @@ func spread[E any, P Element[E]](stretch []E, at, even int) int {
 }
 
 // Remove returns a long list without the element at an index. Any other element may get another
-// index. Lists that have their gaps at the same indices keep them so.
+// index.
 func Remove[E any, P Element[E]](list []E, t *Tally, at int) []E {
 	count := Count[E, P](list, t) - 1
 	if array, _ := placesBefore(list, t); array == nil && at == 0 {
@@ -177,6 +177,27 @@ func Remove[E any, P Element[E]](list []E, t *Tally, at int) []E {
 		*t = Tally{}
 	}
 	return list
+}
+
+// InsertBoth is Insert for two lists whose elements belong together by their indices. The lists share
+// a Tally, and only the first needs keys. Use only InsertBoth and RemoveBoth on such lists.
+func InsertBoth[E, F any, P Element[E], Q Element[F]](
+	first []E, second []F, t *Tally, at int, e E, f F,
+) ([]E, []F, int) {
+	twin := *t
+	second, _ = Insert[F, Q](second, &twin, at, f)
+	first, at = Insert[E, P](first, t, at, e)
+	return first, second, at
+}
+
+// RemoveBoth is Remove for the lists of InsertBoth.
+func RemoveBoth[E, F any, P Element[E], Q Element[F]](first []E, second []F, t *Tally, at int) ([]E, []F) {
+	twin := *t
+	second = Remove[F, Q](second, &twin, at)
+	first = Remove[E, P](first, t, at)
+	// The lists outgrow their arrays at different times, so only one might have places before it.
+	t.array = nil
+	return first, second
 }
 
 // Close closes the gaps of a list in place. The list then needs a new Tally.

@@ -116,6 +116,38 @@ func TestAListWithGapsHoldsWhatAPlainListHolds(t *testing.T) {
 	}
 }
 
+// note has no key, and is smaller than an entry, so its lists outgrow their arrays at other times.
+type note int32
+
+func (n *note) BecomeGap()         { *n = -1 }
+func (n *note) IsGapInState() bool { return *n < 0 }
+
+func TestTwoListsKeepTheirElementsAtTheSameIndices(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 2))
+	var s set
+	var notes []note
+	for key := range 4 * gaplist.Long {
+		s.insert(1e6 + 1000*key)
+		notes = append(notes, note(1e6+1000*key))
+	}
+	for range 20000 {
+		// Most changes are at the ends, where the arrays matter.
+		at := []int{0, r.IntN(len(s.list)), len(s.list) - 1}[r.IntN(3)]
+		key := s.list[at].key + r.IntN(2000) - 1000
+		to := s.after(key)
+		switch {
+		case r.IntN(2) == 0 && !s.list[at].isGap && gaplist.Count(s.list, &s.tally) > gaplist.Long:
+			s.list, notes = gaplist.RemoveBoth(s.list, notes, &s.tally, at)
+		case to == 0 || s.list[to-1].key != key:
+			s.list, notes, _ = gaplist.InsertBoth(s.list, notes, &s.tally, to, entry{key: key}, note(key))
+		}
+		matches := func(e entry, n note) bool { return e.isGap == n.IsGapInState() && (e.isGap || e.key == int(n)) }
+		if !slices.EqualFunc(s.list, notes, matches) {
+			t.Fatalf("the notes %v do not match the entries %v", notes, s.list)
+		}
+	}
+}
+
 func TestAnInsertionLooksAtFewElementsOfAList(t *testing.T) {
 	for name, keyOf := range patterns {
 		if name == "few keys" {

@@ -50,7 +50,7 @@ type trafficMeasurement struct {
 	Error float64 `param:"error" unit:"m" min:"1 mm" optional:"yes" doc:"the standard deviation of the position on each axis; defaults to the reckoner's report_error"`
 }
 
-// trafficFixes holds the last report of each of trafficState.Entries.
+// trafficFixes holds the last report of each of trafficState.Entries, and has the same gaps.
 type trafficFixes struct{ Last []fix }
 
 // jumpTime is how long a platform would need at its max_speed, beyond the time between two updates,

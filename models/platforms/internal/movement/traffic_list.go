@@ -10,11 +10,14 @@ import (
 	"github.com/simnode/simnode/platform"
 )
 
-// This file searches and changes trafficState.Entries. A long list has gaps, so that a new or
-// dropped key does not move all later ones.
+// This file searches and changes trafficState.Entries and trafficFixes.Last. Long lists have gaps,
+// so that a new or dropped key does not move all later ones.
 
 func (e *trafficEntry) IsGapInState() bool { return e.ID == 0 }
 func (e *trafficEntry) BecomeGap()         { e.ID = 0 }
+
+func (f *fix) IsGapInState() bool { return f.Time < 0 }
+func (f *fix) BecomeGap()         { f.Time = -1 }
 
 // find returns the index of a key's entry, or else the index at which to insert one.
 func (s *trafficState) find(key float64) (at int, known bool) {
@@ -25,44 +28,48 @@ func (s *trafficState) find(key float64) (at int, known bool) {
 	return at, false
 }
 
-// tally returns the memo of the entries, or nil if they have no gaps. They have none beside a list
-// of fixes, whose indices must be the same.
 func (t *traffic) tally(p *platform.Platform) *gaplist.Tally {
-	if t.fixes != nil || len(t.state.Of(p).Entries) < gaplist.Long {
-		return nil
-	}
 	return builtin.Memo[gaplist.Tally](p, t)
 }
 
 func (t *traffic) count(p *platform.Platform) int {
-	if tally := t.tally(p); tally != nil {
-		return gaplist.Count(t.state.Of(p).Entries, tally)
+	entries := t.state.Of(p).Entries
+	if len(entries) < gaplist.Long {
+		return len(entries)
 	}
-	return len(t.state.Of(p).Entries)
+	return gaplist.Count(entries, t.tally(p))
 }
 
 // insert adds an entry where find has told, and returns the entry's index.
 func (t *traffic) insert(p *platform.Platform, at int, entry trafficEntry, last fix) int {
 	s := t.state.Of(p)
-	if tally := t.tally(p); tally != nil {
-		s.Entries, at = gaplist.Insert(s.Entries, tally, at, entry)
-		return at
-	}
-	s.Entries = slices.Insert(s.Entries, at, entry)
-	if t.fixes != nil {
-		t.fixes.Of(p).Last = slices.Insert(t.fixes.Of(p).Last, at, last)
+	switch {
+	case len(s.Entries) < gaplist.Long:
+		s.Entries = slices.Insert(s.Entries, at, entry)
+		if t.fixes != nil {
+			t.fixes.Of(p).Last = slices.Insert(t.fixes.Of(p).Last, at, last)
+		}
+	case t.fixes == nil:
+		s.Entries, at = gaplist.Insert(s.Entries, t.tally(p), at, entry)
+	default:
+		fixes := t.fixes.Of(p)
+		s.Entries, fixes.Last, at = gaplist.InsertBoth(s.Entries, fixes.Last, t.tally(p), at, entry, last)
 	}
 	return at
 }
 
 func (t *traffic) remove(p *platform.Platform, at int) {
 	s := t.state.Of(p)
-	if tally := t.tally(p); tally != nil {
-		s.Entries = gaplist.Remove(s.Entries, tally, at)
-		return
-	}
-	s.Entries = slices.Delete(s.Entries, at, at+1)
-	if t.fixes != nil {
-		t.fixes.Of(p).Last = slices.Delete(t.fixes.Of(p).Last, at, at+1)
+	switch {
+	case len(s.Entries) < gaplist.Long:
+		s.Entries = slices.Delete(s.Entries, at, at+1)
+		if t.fixes != nil {
+			t.fixes.Of(p).Last = slices.Delete(t.fixes.Of(p).Last, at, at+1)
+		}
+	case t.fixes == nil:
+		s.Entries = gaplist.Remove(s.Entries, t.tally(p), at)
+	default:
+		fixes := t.fixes.Of(p)
+		s.Entries, fixes.Last = gaplist.RemoveBoth(s.Entries, fixes.Last, t.tally(p), at)
 	}
 }

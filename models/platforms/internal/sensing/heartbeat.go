@@ -119,8 +119,6 @@ type monitor struct {
 	state             platform.State[monitorState]
 	check             sim.Event[sim.EntityID]
 	found, lost, back platform.Signal[monitored]
-	// platforms is the attribute of that name.
-	platforms *platform.Member
 }
 
 func MonitorPart() platform.Part {
@@ -158,7 +156,7 @@ func installMonitor(slot *platform.Slot, set *monitorSettings) {
 			o.Due = p.Now().Add(o.Patience)
 		}
 	})
-	m.platforms = platform.Attribute(slot, "platforms", "", "all platforms that it has ever heard", m.heard)
+	platform.Attribute(slot, "platforms", "", "all platforms that it has ever heard", m.heard).Length(m.count)
 	platform.Attribute(slot, "missing", "", "the number of those platforms that are lost",
 		func(p *platform.Platform) int { return m.state.Of(p).Lost })
 	platform.Attribute(slot, "alive", "", "the number of those platforms that are not lost", func(p *platform.Platform) int {
@@ -171,36 +169,54 @@ func installMonitor(slot *platform.Slot, set *monitorSettings) {
 		})
 }
 
-// mayHaveGaps reports whether the list of platforms can have gaps. It has none if scripts read it,
-// since each reading would have to copy the list.
-func (m *monitor) mayHaveGaps(state *monitorState) bool {
-	return len(state.Platforms) >= gaplist.Long && !m.platforms.Used()
+// monitorIndex is the memo of a monitor whose list is long.
+type monitorIndex struct {
+	tally gaplist.Tally
+	// unread counts the platforms that were found since a script last read the list.
+	unread int
 }
 
+// fewUnread is how many plain insertions cost about as much as making gaps and closing them again.
+const fewUnread = 16
+
+// heard returns the list without gaps. It closes the gaps in the state, for the next reading.
 func (m *monitor) heard(p *platform.Platform) []monitored {
 	state := m.state.Of(p)
-	if !m.mayHaveGaps(state) {
+	if len(state.Platforms) < gaplist.Long {
 		return state.Platforms
 	}
-	return gaplist.Close(slices.Clone(state.Platforms))
+	if p.Context() == nil { // the live view must change nothing
+		return gaplist.Close(slices.Clone(state.Platforms))
+	}
+	index := sim.Memo[monitorIndex](p.Context(), m)
+	index.unread = 0
+	if gaplist.Count(state.Platforms, &index.tally) < len(state.Platforms) {
+		state.Platforms = gaplist.Close(state.Platforms)
+		index.tally = gaplist.Tally{}
+	}
+	return state.Platforms
 }
 
 func (m *monitor) count(p *platform.Platform) int {
 	state := m.state.Of(p)
-	if !m.mayHaveGaps(state) {
+	if len(state.Platforms) < gaplist.Long {
 		return len(state.Platforms)
 	}
-	return gaplist.Count(state.Platforms, builtin.Memo[gaplist.Tally](p, m))
+	return gaplist.Count(state.Platforms, &builtin.Memo[monitorIndex](p, m).tally)
 }
 
 // insert adds a platform where find has told, and returns the platform's index.
 func (m *monitor) insert(p *platform.Platform, at int, o monitored) int {
 	state := m.state.Of(p)
-	if !m.mayHaveGaps(state) {
-		state.Platforms = slices.Insert(state.Platforms, at, o)
-		return at
+	if len(state.Platforms) >= gaplist.Long {
+		index := sim.Memo[monitorIndex](p.Context(), m)
+		index.unread++
+		if index.unread > fewUnread {
+			state.Platforms, at = gaplist.Insert(state.Platforms, &index.tally, at, o)
+			return at
+		}
 	}
-	state.Platforms, at = gaplist.Insert(state.Platforms, builtin.Memo[gaplist.Tally](p, m), at, o)
+	state.Platforms = slices.Insert(state.Platforms, at, o)
 	return at
 }
 
