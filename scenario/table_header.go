@@ -43,25 +43,7 @@ func (t *tableReader) findHeader(start csvtext.Scanner) (above [][]cell, _ *csvt
 		t.header.cells = header
 		return nil, err
 	}
-	var candidates []headerRow
-	var broken *csvtext.Error
-	for i, s := range t.starts(start) {
-		var rows [][]cell
-		for len(rows) <= maxTitleRows && s.Offset() < maxTitleBytes && s.Fill() {
-			row, err := s.Next(nil)
-			if i == 0 && len(rows) == 0 {
-				broken = err
-			}
-			if row != nil {
-				candidates = append(candidates, headerRow{row: row, above: rows, after: s})
-			}
-			rows = append(rows, row)
-		}
-	}
-	perfect := len(t.field.columns) * scoreOf(identical)
-	if len(candidates) > 0 && t.header.score(candidates[0].row) == perfect {
-		candidates = candidates[:1]
-	}
+	candidates, broken := t.headerCandidates(start)
 	t.team.Each(len(candidates), func(i int) { candidates[i].score = t.header.score(candidates[i].row) })
 	if len(candidates) == 0 {
 		return nil, broken
@@ -75,6 +57,29 @@ func (t *tableReader) findHeader(start csvtext.Scanner) (above [][]cell, _ *csvt
 		return best.above, nil
 	}
 	return nil, broken
+}
+
+// headerCandidates returns the first rows with each separator, or only the very first row if that
+// names all columns. broken is the error of the very first row.
+func (t *tableReader) headerCandidates(start csvtext.Scanner) (candidates []headerRow, broken *csvtext.Error) {
+	perfect := len(t.field.columns) * scoreOf(identical)
+	for i, s := range t.starts(start) {
+		var rows [][]cell
+		for len(rows) <= maxTitleRows && s.Offset() < maxTitleBytes && s.Fill() {
+			row, err := s.Next(nil)
+			if i == 0 && len(rows) == 0 {
+				broken = err
+			}
+			if row != nil {
+				candidates = append(candidates, headerRow{row: row, above: rows, after: s})
+				if len(candidates) == 1 && t.header.score(row) == perfect {
+					return candidates, broken
+				}
+			}
+			rows = append(rows, row)
+		}
+	}
+	return candidates, broken
 }
 
 // cutHeading splits the tag heading into a name and the unit in brackets after it, if any.

@@ -58,6 +58,15 @@ func (h *tableHeader) headings(f *field, row []cell) (found []int, as *field, be
 // headingsOf returns the indexes of the cells that best match the name of f, excluding those that
 // match another column better.
 func (h *tableHeader) headingsOf(f *field, row []cell) (found []int, best likeness) {
+	// Nothing beats an identical heading, so the other headings of a wide table need no comparing.
+	for i, heading := range row {
+		if strings.TrimSpace(heading.Text) == f.name {
+			found = append(found, i)
+		}
+	}
+	if found != nil {
+		return found, identical
+	}
 	for i, heading := range row {
 		like, _ := f.namedBy(heading.Text)
 		better := func(other *field) bool {

@@ -69,15 +69,18 @@ func (t *tableReader) refuseLostNumbers(unused []int) []int {
 	if t.recorded {
 		return unused // A receiver writes many numbers, whatever the model needs.
 	}
+	if !slices.ContainsFunc(t.columns, func(c *column) bool { return c.at < 0 }) {
+		return unused
+	}
+	firsts := t.firstTexts(unused)
 	return slices.DeleteFunc(unused, func(i int) bool {
 		h := t.header.cells[i]
 		if h.Text == "" || hasWord(h.Text, "id", "index") {
 			return false
 		}
-		first := t.firstText(&column{at: i})
 		var fitting []string
 		for _, c := range t.columns {
-			if c.at < 0 && c.couldBe(h.Text, first) && !slices.Contains(fitting, c.name) {
+			if c.at < 0 && c.couldBe(h.Text, firsts[i]) && !slices.Contains(fitting, c.name) {
 				fitting = append(fitting, c.name)
 			}
 		}
@@ -95,6 +98,25 @@ func (t *tableReader) refuseLostNumbers(unused []int) []int {
 			quote(h.Text), strings.Join(fitting, ", ")))
 		return true
 	})
+}
+
+// firstTexts is firstText for several columns, in one pass. The result is indexed like the header.
+func (t *tableReader) firstTexts(columns []int) []string {
+	texts := make([]string, len(t.header.cells))
+	if len(columns) == 0 {
+		return texts
+	}
+	open := slices.Clone(columns)
+	for row := range t.rows {
+		for _, i := range open {
+			texts[i] = strings.Clone((&column{at: i}).in(row).Text)
+		}
+		open = slices.DeleteFunc(open, func(i int) bool { return texts[i] != "" })
+		if len(open) == 0 {
+			break
+		}
+	}
+	return texts
 }
 
 // couldBe reports whether a column with a heading and a first cell has numbers of f's dimension.

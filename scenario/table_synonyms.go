@@ -95,13 +95,17 @@ func (f *field) isRequired() bool { return !f.optional || f.required }
 // or nil. A heading or a column that has several partners gets none.
 func (t *tableReader) meantColumns() []*column {
 	meant := make([]*column, len(t.header.cells))
+	missing := t.missingColumns()
+	if len(missing) == 0 {
+		return meant
+	}
 	partners := map[string]int{}
 	for i, h := range t.header.cells {
 		if !t.isForeign(i) {
 			continue
 		}
 		var fitting []*column
-		for _, c := range t.missingColumns() {
+		for _, c := range missing {
 			if c.isMeantBy(h.Text) {
 				fitting = append(fitting, c)
 				partners[c.name]++
