@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -41,6 +42,41 @@ func TestTablesGiveTheirValues(t *testing.T) {
 		"tide(30 min)": 1.5, "fuel(word)": 0.01,
 	} {
 		scenarioOf(t, computing(someTables, "observe(x, "+call+")"), tableFiles...).Run().Expect("x.sum", want, 1e-12)
+	}
+}
+
+func TestAColumnIsUnusedOnlyIfNoTableReadsIt(t *testing.T) {
+	const tables = `tables:
+  rain: {file: w.csv, columns: {day: number, rain: number}}
+  wind: {file: w.csv, columns: {day: number, wind: number}}
+  gusts: {file: other.csv, columns: {day: number, wind: number}}`
+	for _, c := range []struct {
+		file, other string
+		want        []string
+	}{
+		{"day,rain,wind\n1,2,3\n", "day,wind\n1,2\n", nil},
+		{"day,rain,wind,sun\n1,2,3,4\n", "day,wind\n1,2\n", []string{
+			`w.csv:1:15: tables.rain.file: the column "sun" is not used`,
+			`w.csv:1:15: tables.wind.file: the column "sun" is not used`,
+		}},
+		{"day,rain,wind\n1,2,3\n", "day,rain,wind\n1,2,3\n", []string{`other.csv:1:5: tables.gusts.file: the column "rain" is not used`}},
+	} {
+		text := computing(tables, "observe(x, rain(one) + wind(one) + gusts(one))")
+		warnings := scenarioOf(t, text, "w.csv", c.file, "other.csv", c.other).Load().Warnings
+		warnings = slices.DeleteFunc(warnings, func(w string) bool { return !strings.Contains(w, ".csv") })
+		if !slices.EqualFunc(warnings, c.want, strings.Contains) {
+			t.Errorf("%q: the warnings are %q, want %q", c.file, warnings, c.want)
+		}
+	}
+}
+
+func TestPlatformsAndALookupTableCanShareAFile(t *testing.T) {
+	const text = `end: 1 s
+tables: {fare: {file: vans.csv, columns: {name: text, fare: number}}}
+templates: {van: {vars: {seats: 0}, rules: [{on: start, do: "count(takings, seats * fare(self.name))"}]}}
+platforms: [{template: van, table: vans.csv}]`
+	if s := scenarioOf(t, text, "vans.csv", "name,seats,fare\nada,4,3\n").Load(); s.Warnings != nil {
+		t.Errorf("the warnings are %q, want none", s.Warnings)
 	}
 }
 

@@ -67,6 +67,8 @@ type Document struct {
 	listResults func() []string
 	// inputs holds the hash of every file that was read, and of every text given to DependsOn.
 	inputs map[string][32]byte
+	// tables holds the tables that setup has read, until the document is closed.
+	tables []*tableFile
 	// shared holds files by their names, and is nil except within ShareFiles.
 	shared map[string]*sharedFile
 	// corrections holds the results of Corrected.
@@ -320,7 +322,8 @@ func (l *loader) closeDocument(d *Document) {
 	d.closed = true
 	d.team = parallel.Team{}
 	l.list, l.count = slices.Concat(l.list, d.problems.list), l.count+d.problems.count
-	l.warnings = slices.Concat(l.warnings, d.problems.warnings)
+	l.warnings = slices.Concat(l.warnings, withoutReadColumns(d.problems.warnings, d.tables))
+	d.tables = nil
 	l.calendar, l.document = d.calendar, d
 }
 

@@ -252,6 +252,7 @@ func (v Node) table(row reflect.Type, recorded bool) (Table, bool) {
 		if !d.calendar.known {
 			d.calendar = f.calendar
 		}
+		d.tables = append(d.tables, t.file)
 		d.hasDescribedTable = d.hasDescribedTable || t.file.isDescribed
 		d.hasCorrectedTable = d.hasCorrectedTable || t.file.isCorrected
 	})

@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -33,6 +34,7 @@ func (l *loader) readParams() {
 	for _, f := range l.fields {
 		l.readParam(f, l.givenParam(f.name), l.valueOf(f))
 	}
+	l.warnings = withoutReadColumns(l.warnings, slices.Collect(maps.Values(l.tables)))
 }
 
 func (l *loader) readParam(f *field, e *entry, to reflect.Value) {

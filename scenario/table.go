@@ -39,6 +39,7 @@ type tableFile struct {
 	// units holds column.writtenUnit by the column's name.
 	units  map[string]string
 	export exportFindings
+	use    columnUse
 	// isCorrected is tableReader.isCorrected.
 	isCorrected bool
 }
@@ -67,6 +68,8 @@ func (t *tableReader) tableFile() *tableFile {
 		headings: map[string]place{}, missing: map[string][]int{}, units: map[string]string{}}
 	table.export = t.exportFindings()
 	table.isCorrected = t.isCorrected
+	table.use = t.use
+	table.use.Read = t.readHeadings()
 	for _, c := range t.columns {
 		table.missing[c.name] = c.missing
 		table.units[c.name] = c.writtenUnit
@@ -127,6 +130,8 @@ type tableReader struct {
 	joined joinedTimes
 	// isCorrected is set if the table has a total or joined times that compat.TableRows concerns.
 	isCorrected bool
+	// use lacks Read, which tableFile adds.
+	use columnUse
 
 	header  tableHeader
 	columns []*column

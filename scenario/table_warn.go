@@ -282,7 +282,7 @@ func (t *tableReader) warnOfColumns(unused []int) {
 	if len(unused) == 0 {
 		return
 	}
-	var names []string
+	var columns []unusedColumn
 	for _, i := range unused {
 		name := quote(t.header.cells[i].Text)
 		if t.header.cells[i].Text == "" && t.sheet != nil {
@@ -290,22 +290,18 @@ func (t *tableReader) warnOfColumns(unused []int) {
 		} else if t.header.cells[i].Text == "" {
 			name = fmt.Sprintf("%d (no heading)", i+1)
 		}
-		names = append(names, name)
+		columns = append(columns, unusedColumn{t.headingCell(i), name})
 	}
-	names = wording.Abridge(names, maxNamedColumns)
-	text, help := "the column %s is not used", "begin a heading with "+notesPrefix+" to keep its column as notes"
+	help := "begin a heading with " + notesPrefix + " to keep its column as notes"
 	if t.mapping.written != nil {
 		help += ", or list it under " + t.mapping.path(ignoreKey)
-	}
-	if len(unused) > 1 {
-		text = "the columns %s are not used"
 	}
 	if t.ofPoints {
 		help = choiceHelp(t.header.cells[unused[0]].Text, "headings", fieldNames(t.field.columns)) + "; " + help
 	} else if len(missing) > 0 {
 		help = "optional columns that are missing and use their defaults: " + strings.Join(missing, ", ") + "; " + help
 	}
-	f := faultf(help, text, strings.Join(names, ", "))
+	f := faultf(help, "%s", unusedText(columns))
 	if t.ofPoints {
 		f = t.withProposal(f)
 	}
@@ -317,4 +313,8 @@ func (t *tableReader) warnOfColumns(unused []int) {
 		code = warning.UnknownName // It fits several missing columns, so none was proposed.
 	}
 	t.warn(code, t.header.cells[unused[0]], "", f)
+	if code == warning.UnusedInput {
+		t.use.Warning = t.problems.warnings[len(t.problems.warnings)-1]
+		t.use.Unused = columns
+	}
 }

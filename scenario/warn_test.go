@@ -74,6 +74,15 @@ func loadDepot(t *testing.T, text, table string, set ...string) (lines []string,
 	return s.Warnings, params
 }
 
+func TestTwoParametersCanShareTheColumnsOfAFile(t *testing.T) {
+	const text = "params: {vans: t.csv, demand: t.csv}"
+	got, _ := loadDepot(t, text, "name,drivers,gain,load,factor\na,1,1,1,2")
+	wantLines(t, text, got)
+	got, _ = loadDepot(t, text, "name,drivers,gain,load,factor,colour\na,1,1,1,2,red")
+	wantLines(t, text, got, `^t.csv:1:31: params.vans: the column "colour" is not used`,
+		`^t.csv:1:31: params.demand: the column "colour" is not used`)
+}
+
 func TestAGuessedThousandsMarkIsNamed(t *testing.T) {
 	for table, want := range map[string][]string{
 		"name;gain\na;1,5\nb;12.345":          {`^t.csv:3:3: params.vans.gain: "12.345" is read as 12345,`},
