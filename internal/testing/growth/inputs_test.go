@@ -3,6 +3,7 @@ package growth
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 )
 
@@ -22,6 +23,12 @@ func inputs() map[string]func(n int) []byte {
 		"trips.csv":      func(n int) []byte { return trips(n).separated(",") },
 		"zones.csv":      func(n int) []byte { return zones(n).separated(",") },
 		"matrix.csv":     func(n int) []byte { return matrix(n).separated(",") },
+		"signals.csv":    func(n int) []byte { return signals(n).separated(",") },
+		"counts.csv":     func(n int) []byte { return countsByLink(n).separated(",") },
+		"counters.csv":   func(n int) []byte { return countsByPosition(n).separated(",") },
+		"orders.csv":     func(n int) []byte { return orders(n).separated(",") },
+		"stations.csv":   func(n int) []byte { return stations(n).separated(",") },
+		"wide.csv":       func(n int) []byte { return wide(n).separated(",") },
 		"orbits.csv":     func(n int) []byte { return orbits(n).separated(",") },
 		"orbits.tle":     twoLineElements,
 		"town_net.tntp":  tntp,
@@ -49,6 +56,10 @@ func inputs() map[string]func(n int) []byte {
 		"blocks.rle": func(n int) []byte {
 			row := strings.Repeat("2o2b", root(n)) + "$\n"
 			return fmt.Appendf(nil, "x = %d, y = %[1]d\n%s!\n", 4*root(n), strings.Repeat(row+row+"2$", root(n)-1)+row)
+		},
+		"lookups.yaml": func(n int) []byte {
+			const entry = "  t%d: {file: wide.csv, columns: {key: number, c%[1]d: number}}"
+			return []byte("tables:\n" + lines(n, func(i int) string { return fmt.Sprintf(entry, i) }))
 		},
 		"places.yaml": func(n int) []byte {
 			return []byte("places:\n" + lines(n, func(i int) string { return fmt.Sprintf("  p%d: [%d m, 0 m]", i, i) }))
@@ -85,6 +96,24 @@ func people(n int) table {
 
 func curve(n int) table {
 	return tableOf("time (s),level", n, func(i int) []any { return []any{i, i * 7 % 10} })
+}
+
+// wide has n columns of values.
+func wide(n int) table {
+	headings := "key"
+	for column := range n {
+		headings += fmt.Sprint(",c", column)
+	}
+	return tableOf(headings, 200, func(i int) []any { return slices.Repeat([]any{i}, n+1) })
+}
+
+// orders has an input for each of people.
+func orders(n int) table {
+	return tableOf("time (s),entity,n", n, func(i int) []any { return []any{i * 7 % n, fmt.Sprint("p", i), i % 10} })
+}
+
+func stations(n int) table {
+	return tableOf("name,servers,service (s),arrival_rate (1/s)", n, func(i int) []any { return []any{fmt.Sprint("s", i), 1, 1, 0.5} })
 }
 
 func reports(n, ships int) table {
@@ -159,6 +188,26 @@ func nodes(n int) table {
 func links(n int) table {
 	all := roads(n)
 	return tableOf("from,to", len(all), func(i int) []any { return []any{fmt.Sprint("j", all[i][0]), fmt.Sprint("j", all[i][1])} })
+}
+
+func signals(n int) table {
+	return tableOf("junction,cycle (s),green (s)", root(n)*root(n), func(i int) []any { return []any{fmt.Sprint("j", i), 60, 30} })
+}
+
+func countsByLink(n int) table {
+	all := roads(n)
+	return tableOf("from,to,count", len(all), func(i int) []any {
+		return []any{fmt.Sprint("j", all[i][0]), fmt.Sprint("j", all[i][1]), 1}
+	})
+}
+
+// countsByPosition has a count in the middle of each road.
+func countsByPosition(n int) table {
+	all := roads(n)
+	return tableOf("lon,lat,count", len(all), func(i int) []any {
+		from, to := junction(n, all[i][0]), junction(n, all[i][1])
+		return []any{(from[0] + to[0]) / 2, (from[1] + to[1]) / 2, 1}
+	})
 }
 
 func tntp(n int) []byte {
