@@ -19,7 +19,7 @@ type Merger struct {
 	// received counts the frames that have arrived from each member.
 	received []uint64
 	// blocks holds what has arrived and is still encoded, in which form it needs a seventh of the
-	// memory. The blocks of a region are in the order of time.
+	// memory.
 	blocks []frameBlock
 	// arrived counts the blocks so far.
 	arrived int
@@ -74,36 +74,27 @@ func (m *Merger) Take(from int, n uint64, data []byte) error {
 // TakeAll is Take for several frames. An invalid observation is an error only once it is due. After
 // an error, the Merger is of no further use.
 func (m *Merger) TakeAll(frames []ObservationFrame) error {
-	var blocks []frameBlock
+	had := len(m.blocks)
 	for _, f := range frames {
-		var err error
-		if blocks, err = m.appendBlocks(blocks, f); err != nil {
+		if err := m.addBlocks(f); err != nil {
 			return err
 		}
 	}
 	// Only decoding shows when a block without order is due, and reports a block that is late.
-	var urgent []frameBlock
-	m.blocks = slices.Grow(m.blocks, len(blocks))
-	for _, b := range blocks {
-		if b.region == unordered || b.first < m.done {
-			urgent = append(urgent, b)
-		} else {
-			m.blocks = append(m.blocks, b)
-		}
-	}
+	urgent := m.takeBlocks(had, func(b *frameBlock) bool { return b.region == unordered || b.first < m.done })
 	if err := m.decode(urgent); err != nil {
 		return err
 	}
 	return m.deliver()
 }
 
-// appendBlocks checks that f is its member's next frame, counts it, and splits it.
-func (m *Merger) appendBlocks(blocks []frameBlock, f ObservationFrame) ([]frameBlock, error) {
+// addBlocks checks that f is its member's next frame, and splits it.
+func (m *Merger) addBlocks(f ObservationFrame) error {
 	if f.From < 0 || f.From >= len(m.received) {
-		return nil, fmt.Errorf("observations of member %d of %d", f.From, len(m.received))
+		return fmt.Errorf("observations of member %d of %d", f.From, len(m.received))
 	}
 	if want := m.received[f.From] + 1; f.Number != want {
-		return nil, fmt.Errorf("observation frame %d of member %d, but %d is next: "+
+		return fmt.Errorf("observation frame %d of member %d, but %d is next: "+
 			"a frame was lost or duplicated", f.Number, f.From, want)
 	}
 	m.received[f.From]++
@@ -112,14 +103,17 @@ func (m *Merger) appendBlocks(blocks []frameBlock, f ObservationFrame) ([]frameB
 		b := frameBlock{member: f.From, arrival: m.arrived}
 		b.region, b.count, b.data = d.observationBlock()
 		b.first = firstTimeIn(b.data)
-		blocks = append(blocks, b)
+		if len(m.blocks) == cap(m.blocks) { // Doubling touches less new memory than append would.
+			m.blocks = slices.Grow(m.blocks, len(m.blocks))
+		}
+		m.blocks = append(m.blocks, b)
 		m.arrived++
 		m.waiting += b.count
 	}
 	if err := d.done(); err != nil {
-		return nil, fmt.Errorf("observations of member %d: %w", f.From, err)
+		return fmt.Errorf("observations of member %d: %w", f.From, err)
 	}
-	return blocks, nil
+	return nil
 }
 
 // Floor announces that all events before at have run, and that their observations are in the first
@@ -153,7 +147,8 @@ func (m *Merger) deliver() error {
 		}
 	}
 	// Steps keep the decoded observations few enough for the caches, however far the floor has moved.
-	for due := m.takeDueBlocks(); m.done < m.floor; {
+	due := m.takeBlocks(0, func(b *frameBlock) bool { return b.first < m.floor })
+	for m.done < m.floor {
 		n := m.blocksOfStep(due)
 		if err := m.decode(due[:n]); err != nil {
 			return err
@@ -173,18 +168,22 @@ func (m *Merger) deliver() error {
 	return nil
 }
 
-// takeDueBlocks removes the blocks that begin before the floor, and returns them in that order.
-func (m *Merger) takeDueBlocks() (due []frameBlock) {
-	m.blocks = slices.DeleteFunc(m.blocks, func(b frameBlock) bool {
-		if b.first < m.floor {
-			due = append(due, b)
+// takeBlocks removes the blocks from an index on that are wanted, and returns them in the order of
+// their first times. The result is valid until a block is added.
+func (m *Merger) takeBlocks(from int, isWanted func(*frameBlock) bool) []frameBlock {
+	all, kept := m.blocks, from
+	for i := from; i < len(all); i++ {
+		if !isWanted(&all[i]) {
+			all[kept], all[i] = all[i], all[kept]
+			kept++
 		}
-		return b.first < m.floor
-	})
-	slices.SortFunc(due, func(a, b frameBlock) int {
+	}
+	m.blocks = all[:kept]
+	taken := all[kept:]
+	slices.SortFunc(taken, func(a, b frameBlock) int {
 		return cmp.Or(cmp.Compare(a.first, b.first), a.arrival-b.arrival)
 	})
-	return due
+	return taken
 }
 
 // blocksOfStep returns how many of the blocks the next step decodes.
@@ -199,7 +198,7 @@ func (m *Merger) blocksOfStep(blocks []frameBlock) int {
 	return len(blocks)
 }
 
-// decode adds the observations of blocks to the collector, with a task for each of its lists.
+// decode moves the observations of blocks to the collector, with a task for each of its lists.
 func (m *Merger) decode(blocks []frameBlock) error {
 	c, count := &m.collect, 0
 	var lists []int
@@ -225,5 +224,6 @@ func (m *Merger) decode(blocks []frameBlock) error {
 			}
 		}
 	})
+	clear(blocks) // Their frames can go once the observations have.
 	return cmp.Or(errs...)
 }

@@ -21,7 +21,10 @@ type RegionStats struct {
 }
 
 func (r *region) stats() RegionStats {
-	s := RegionStats{Region: r.id, Now: r.now, Events: r.events, Queued: r.queue.Len() + len(r.births.waiting()), Entities: r.ents.len(), Busy: r.load.busy}
+	s := RegionStats{
+		Region: r.id, Now: r.now, Events: r.events, Queued: r.queue.Len() + len(r.births.waiting()),
+		Entities: r.ents.len(), Busy: r.load.busy,
+	}
 	if r.view != nil {
 		s.Ghosts = r.view.ghosts()
 	}

@@ -209,7 +209,10 @@ func (e *engine) runWithinGrace(ctx context.Context, o node.Options) (*node.Outc
 func (e *engine) report(n node.Progress) {
 	e.StopClockIfHeld(n)
 	speed := e.Speed()
-	p := Progress{Phase: control.Running, Now: n.Now, End: n.End, Done: n.Done, Events: n.Events, Pace: speed.Pace, Wall: e.w.start.Wall + time.Since(e.began)}
+	p := Progress{
+		Phase: control.Running, Now: n.Now, End: n.End, Done: n.Done, Events: n.Events,
+		Pace: speed.Pace, Wall: e.w.start.Wall + time.Since(e.began),
+	}
 	if p.Reason = e.w.gate.waiting(e.Arrival()); p.Reason != "" {
 		p.Cause = diagnosis.AwaitsParticipants
 	}

@@ -249,7 +249,8 @@ func (s *State) submit(cmd *Command) (string, error) {
 	s.NextJob++
 	j := &Job{
 		ID: fmt.Sprintf("job-%d", s.NextJob), Name: c.Name, User: c.User, Key: c.Key, Bundle: c.Bundle, Spec: c.Spec,
-		MostRegions: c.MostRegions, WithinGhosts: c.WithinGhosts, Apart: c.Apart, Pace: c.Pace, Submitted: cmd.At, Phase: Initialising, Client: c.Client,
+		MostRegions: c.MostRegions, WithinGhosts: c.WithinGhosts, Apart: c.Apart, Pace: c.Pace,
+		Submitted: cmd.At, Phase: Initialising, Client: c.Client,
 		Written: c.Written, Closing: c.Closing, Programs: c.Programs,
 	}
 	j.Team = team.Job{Request: c.Team, OwnerUse: s.Team.Usage.Owners[c.User]}
