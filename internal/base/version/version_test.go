@@ -31,8 +31,7 @@ func TestManualHasTheProgramsVersion(t *testing.T) {
 	copies := regexp.MustCompile(`(simnode[_-]|simnode v|VERSION=v)\d+\.\d+\.\d+(-[a-z]+\.\d+)?`)
 	found := checkCopies(t, filepath.Join(root, "README.md"), copies, "${1}"+Number)
 	err := filepath.WalkDir(filepath.Join(root, "docs"), func(path string, _ fs.DirEntry, err error) error {
-		// Upgrading describes earlier releases, whose numbers stay.
-		if filepath.Ext(path) == ".md" && !strings.HasPrefix(filepath.Base(path), "upgrading") {
+		if filepath.Ext(path) == ".md" {
 			found = checkCopies(t, path, copies, "${1}"+Number) || found
 		}
 		return err

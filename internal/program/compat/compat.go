@@ -12,7 +12,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// The corrections of release a9e026a; docs/upgrading-early.md describes each.
+// The corrections of release a9e026a; CHANGELOG.md describes each.
 const (
 	AreaSides          = "the sides of areas from files"
 	Detours            = "drivers' detours"
