@@ -17,6 +17,9 @@ const (
 	shortFrom, sparseDay = 128, 2
 	// shortUpTo is the most events in a short list.
 	shortUpTo = 256
+	// scannedUpTo is the length up to which a scan finds an event's place faster than a binary search,
+	// whose branches the processor cannot predict.
+	scannedUpTo = 48
 )
 
 // IsShort reports whether the queue is a short list, for which every event is late.
@@ -48,7 +51,13 @@ func (q *Queue) becomeCalendar() {
 func (q *Queue) insertShort() {
 	list := q.late
 	last := len(list) - 1
-	if r := list[last]; last > 0 && r.t >= list[last-1].t {
+	if r := list[last]; last <= scannedUpTo {
+		at := last
+		for ; at > 0 && (list[at-1].t < r.t || (list[at-1].t == r.t && !q.lateLess(r, list[at-1]))); at-- {
+			list[at] = list[at-1]
+		}
+		list[at] = r
+	} else if r.t >= list[last-1].t {
 		low, high := 0, last
 		for low < high {
 			middle := int(uint(low+high) / 2)
