@@ -14,8 +14,14 @@ type obsBatch struct {
 	_    padding
 	obs  []sim.Observation
 	rows []byte
+	// rowBlock is the memory that turnRows has last given to rows, and earlierRows the one before.
+	rowBlock, earlierRows []byte
+	// earlierUntil is a time that no row in earlierRows is later than.
+	earlierUntil sim.Time
 	// spare holds recycled slices for obs, whose memory is likely to be in the cache.
 	spare sync.Pool
+	// isCached is set if the memory of obs stays in the processor's cache, and needs no prefetching.
+	isCached bool
 	// sieves is by series, and nil without Options.Places.
 	sieves []places.Sieve
 	// placed holds the ascending indexes of the places in obs, and of some that have been undone.
@@ -70,11 +76,35 @@ func (r *region) Observe(series uint16, op sim.Op, v float64) {
 
 // ObserveRow implements sim.Engine.
 func (r *region) ObserveRow(series uint16, size int) []byte {
+	if b := r.obs; cap(b.rows)-len(b.rows) < size && size <= rowBlockSize/8 {
+		b.turnRows(r.now, sim.Time(r.world.recorded.Load()))
+	}
 	row := r.obs.newRow(size)
 	if r.world.sink != nil {
 		r.observe(series, sim.OpRow, 0, row)
 	}
 	return row
+}
+
+// rowBlockSize is enough for the rows of labels that usually wait for the sink in a sequential run.
+const rowBlockSize = 64 << 10
+
+// turnRows lets the rows of a sequential run alternate between two blocks of memory, which stay in
+// the cache. recorded is world.recorded.
+func (b *obsBatch) turnRows(now, recorded sim.Time) {
+	if recorded == 0 {
+		return
+	}
+	next := b.earlierRows
+	if next == nil || b.earlierUntil >= recorded {
+		next = make([]byte, rowBlockSize)
+	} else {
+		clear(next)
+	}
+	b.earlierRows = b.rowBlock
+	b.earlierUntil = now
+	b.rowBlock = next
+	b.rows = next[:0]
 }
 
 func (b *obsBatch) newRow(size int) []byte {
@@ -93,7 +123,7 @@ func (b *obsBatch) next() *sim.Observation {
 	if n == cap(b.obs) {
 		b.obs = withRoom(b.obs, 1)
 	}
-	if room := b.obs[n:cap(b.obs)]; len(room) > 2 {
+	if room := b.obs[n:cap(b.obs)]; len(room) > 2 && !b.isCached {
 		prefetch.Value(&room[2])
 	}
 	b.obs = b.obs[:n+1]

@@ -15,6 +15,7 @@ type regionMemory struct {
 func (r *region) release() regionMemory {
 	r.obs.take()
 	r.obs.sieves = nil
+	r.obs.isCached = false
 	m := regionMemory{queue: r.queue.Release(), obs: r.obs}
 	if len(r.ents.pages) == 1 {
 		m.entities = r.ents.pages[0][:r.ents.used]
