@@ -268,7 +268,9 @@ func (ros *roster) addBatch(b *batch) {
 	b.first = sim.EntityID(w.count + 1)
 	ros.batches = append(ros.batches, b)
 	w.count, t.count = w.count+len(b.positions), t.count+len(b.positions)
+	var allNamed []named // one allocation for the platforms of a table
 	if len(b.publics) > 0 && b.publics[0].Name != 0 {
+		allNamed = make([]named, 0, len(b.publics))
 		w.named = withRoom(w.named, len(b.publics))
 		ros.names.expectNames(len(b.publics))
 	}
@@ -281,7 +283,9 @@ func (ros *roster) addBatch(b *batch) {
 			t.ids = append(t.ids, id)
 		}
 		if public.Name != 0 {
-			w.named[id] = &named{t, sim.At(at), public, b.tracks != nil && b.tracks[i].Reports[0].At > 0}
+			isAbsent := b.tracks != nil && b.tracks[i].Reports[0].At > 0
+			allNamed = append(allNamed, named{t, sim.At(at), public, isAbsent})
+			w.named[id] = &allNamed[len(allNamed)-1]
 			ros.names.declareHandle(platformName, w.String(Text(public.Name)), nameKey, int(id))
 		}
 	}

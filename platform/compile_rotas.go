@@ -38,6 +38,9 @@ func (l *lookup) hasTypedTimes(columns []scenario.Entry) bool {
 	}
 	file := l.compiler.source.resolved(l.node.Get("file"))
 	return slices.ContainsFunc(file.FirstCells(columns[0].Key, 100), func(text string) bool {
+		if _, isNumber := quantity.PlainDecimals(text); isNumber {
+			return false // This saves parsing it as a time.
+		}
 		e, problem := timetable.Parse(text)
 		return problem == nil && (e.Days != 0 || e.Length > 0)
 	})

@@ -25,7 +25,9 @@ type quickReader struct {
 	assumesPoint bool
 	// allNamed is set if no heading is empty.
 	allNamed bool
-	gaveUp   bool
+	// allHaveValues is set once no element of hasValues is false.
+	allHaveValues bool
+	gaveUp        bool
 }
 
 // canReadQuickly reports whether a quickReader can take the rows, once the header has been read.
@@ -121,8 +123,8 @@ func (q *quickReader) takeCells(row []cell) bool {
 
 // isRegular reports whether tableReader.accepts would only count a row.
 func (q *quickReader) isRegular(row []cell) bool {
-	return q.allNamed && len(row) == len(q.header.cells) && !strings.HasPrefix(row[0].Text, "#") &&
-		!slices.Contains(q.hasValues, false)
+	q.allHaveValues = q.allHaveValues || !slices.Contains(q.hasValues, false)
+	return q.allNamed && q.allHaveValues && len(row) == len(q.header.cells) && !strings.HasPrefix(row[0].Text, "#")
 }
 
 // setByRules reads a cell that is not plain.

@@ -85,6 +85,8 @@ func (c *quickColumn) setValue(v *parquettext.Value) bool {
 
 func (c *quickColumn) setText(text string) bool {
 	switch {
+	case c.kind == durationField:
+		return c.setDuration(text)
 	case !c.plain || text == "":
 		return false
 	case c.kind == textField:
@@ -152,6 +154,24 @@ func (c *quickColumn) setNumber(text string) bool {
 	}
 	x, err := strconv.ParseFloat(text, 64)
 	return err == nil && !c.whole() && c.setFloat(x)
+}
+
+// setDuration accepts digits with an optional decimal point, in the column's own unit.
+func (c *quickColumn) setDuration(text string) bool {
+	if c.converts() || c.dated || c.warns || c.zeroMeans != "" {
+		return false
+	}
+	if _, decimals, _ := digitsOf(text); decimals == 3 { // The point may separate thousands.
+		return false
+	}
+	d, ok := c.wholeTicks(text)
+	if !ok {
+		return false
+	}
+	c.addToSums(float64(d))
+	c.to.SetInt(int64(d))
+	c.noteGiven()
+	return true
 }
 
 // digitsOf is quantity.PlainDecimals, and also returns the number without its point, which

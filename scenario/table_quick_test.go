@@ -29,6 +29,7 @@ type censusRow struct {
 	Role  string       `col:"role" enum:"pupil,worker" default:"pupil"`
 	Ill   bool         `col:"ill" optional:"yes"`
 	Wait  sim.Duration `col:"wait" optional:"yes"`
+	Shift sim.Duration `col:"shift" unit:"h" optional:"yes" max:"2000 h"`
 
 	WorkCell sim.Presence `of:"work"`
 	RoleCell sim.Presence `of:"role"`
@@ -128,7 +129,8 @@ func oddCell(r *rand.Rand) string {
 // randomCensus returns a header and rows, of which a few are odd.
 func randomCensus(r *rand.Rand) [][]string {
 	header := []string{"name", "id", "x", oneOf(r, "y", "y (m)", "y (km)"), "age", "work", "share",
-		"role", "ill", "wait", oneOf(r, "other", "7", "")}
+		"role", "ill", oneOf(r, "wait", "wait (s)"), oneOf(r, "shift", "shift (h)", "shift (min)"),
+		oneOf(r, "other", "7", "")}
 	r.Shuffle(len(header), reflect.Swapper(header))
 	header = header[:1+r.IntN(len(header))]
 	table := [][]string{header}
