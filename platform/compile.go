@@ -234,6 +234,7 @@ func (c *compiler) defineKinds() {
 	w := c.world
 	for _, t := range w.templates {
 		t.orderStarts()
+		t.listTested()
 		t.addUndigestedFields()
 		t.kind = sim.DefineKindOf[core](c.builder, t.name, t.doc, t.stateType())
 		w.byKind[t.kind.Number()] = t

@@ -250,7 +250,7 @@ func (t *template) acceptCommand(a *acceptance, s *Slot, m *Member) {
 	m.used = true
 	m.addUse(use)
 	if w.declined == nil {
-		w.declined = &series{name: declinedName, function: "count", typ: plainType(),
+		w.declined = &series{name: declinedName, function: "count", kind: sim.CounterSeries, typ: plainType(),
 			counter: sim.DefineCounter(t.compiler.builder, declinedName, "",
 				"commands from outside that a part could not carry out")}
 		w.series = append(w.series, w.declined)

@@ -19,6 +19,15 @@ func (t *template) needRuling() {
 	}
 }
 
+// listTested sets t.tested, once t.conditions is complete.
+func (t *template) listTested() {
+	for _, r := range t.conditions {
+		if r.await == nil {
+			t.tested = append(t.tested, r)
+		}
+	}
+}
+
 func (t *template) compileRules() {
 	for _, d := range t.line {
 		for _, node := range d.node.Get("rules").Items() {

@@ -16,16 +16,16 @@ const maxSeries = 500
 // defineSeries declares a series to the engine.
 func (out *outputs) defineSeries(o *series, doc string) *series {
 	w := out.world
-	kind := sim.SeriesKind(slices.Index(seriesFunctions(), o.function))
+	o.kind = sim.SeriesKind(slices.Index(seriesFunctions(), o.function))
 	unit := o.typ.Dim.Unit()
 	switch {
 	case o.labeled():
-		o.keyed = sim.DefineKeyedSeries(out.builder, kind, o.name, unit, doc, func(key uint64) string {
+		o.keyed = sim.DefineKeyedSeries(out.builder, o.kind, o.name, unit, doc, func(key uint64) string {
 			return w.labelText(o, key)
 		})
-	case kind == sim.CounterSeries:
+	case o.kind == sim.CounterSeries:
 		o.counter = sim.DefineCounter(out.builder, o.name, unit, doc)
-	case kind == sim.SampleSeries:
+	case o.kind == sim.SampleSeries:
 		o.sample = sim.DefineSample(out.builder, o.name, unit, doc)
 	default:
 		o.gauge = sim.DefineGauge(out.builder, o.name, unit, doc, 0)

@@ -125,9 +125,9 @@ func (r *rule) onTimer(p *Platform, _ sim.None) {
 func (p *Platform) testConditions() bool {
 	var first *rule
 	state := p.template.ruling.Of(p)
-	for _, r := range p.template.conditions {
+	for _, r := range p.template.tested {
 		switch {
-		case r.await != nil || state.Spent&r.bit != 0:
+		case state.Spent&r.bit != 0:
 		case !r.when.Bool(&p.frame):
 			state.Holding &^= r.bit
 			p.rearmed &^= r.bit

@@ -14,7 +14,9 @@ type series struct {
 	name string
 	// function is the one that writes it.
 	function string
-	typ      script.Type
+	// kind is what function stands for.
+	kind sim.SeriesKind
+	typ  script.Type
 	// label is the type of its labels, or the zero Type. With labels, it is written through keyed.
 	label   script.Type
 	first   script.Place
@@ -48,9 +50,9 @@ func (o *series) write(c *sim.Context, op sim.Op, key uint64, x float64) {
 		o.keyed.Add(c, key, x)
 	case o.labeled():
 		o.keyed.Set(c, key, x)
-	case o.function == "count":
+	case o.kind == sim.CounterSeries:
 		o.counter.Add(c, int64(x))
-	case o.function == "observe":
+	case o.kind == sim.SampleSeries:
 		o.sample.Observe(c, x)
 	case op == sim.OpAdd:
 		o.gauge.Add(c, x)

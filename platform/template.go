@@ -78,12 +78,14 @@ type template struct {
 	added   []func(id sim.EntityID, name string)
 
 	rules, conditions []*rule
-	processes         []*process
-	ruling            State[ruling]
-	changed           []func(*Platform)
-	watchers          []*watcher
-	audience          audience
-	watches           []*Watch
+	// tested holds the conditions that may become true. The others only await something.
+	tested    []*rule
+	processes []*process
+	ruling    State[ruling]
+	changed   []func(*Platform)
+	watchers  []*watcher
+	audience  audience
+	watches   []*Watch
 	// sightings holds the places where its scripts read the contacts of a sensor.
 	sightings []sighting
 	// blindConditions holds the conditions that wait for a sensor's first look.
