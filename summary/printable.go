@@ -2,6 +2,7 @@ package summary
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -36,6 +37,9 @@ func oneLine(text string) string { return strings.ReplaceAll(Printable(text), "\
 // escapeJSON escapes the control characters that encoding/json lets through, such as DEL and
 // U+009B.
 func escapeJSON(data []byte) []byte {
+	if !slices.ContainsFunc(data, func(b byte) bool { return b > '~' }) {
+		return data // encoding/json has escaped the other control characters of ASCII
+	}
 	out := make([]byte, 0, len(data))
 	for _, r := range string(data) {
 		if isControl(r) {
