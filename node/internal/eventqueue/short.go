@@ -51,7 +51,8 @@ func (q *Queue) becomeCalendar() {
 func (q *Queue) insertShort() {
 	list := q.late
 	last := len(list) - 1
-	if r := list[last]; last <= scannedUpTo {
+	r := list[last]
+	if last <= scannedUpTo {
 		at := last
 		for ; at > 0 && (list[at-1].t < r.t || (list[at-1].t == r.t && !q.lateLess(r, list[at-1]))); at-- {
 			list[at] = list[at-1]
