@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"sync"
 	"unsafe"
 
 	"github.com/simnode/simnode/fp"
@@ -190,8 +191,7 @@ type shared struct {
 	conditions [4]Condition
 	lines      []uintptr
 	found      unsafe.Pointer
-	entries    []lots.Entry
-	sorter     *lots.Sorter
+	ordering   ordering
 	window     *Window
 	window3    *Window3
 	// spare holds memory for the values of tiles, and made counts how much has been allocated.
@@ -289,25 +289,19 @@ func (c *Context) Apply(t Time, patches []Patch, changes []Change) {
 	if len(changes) == 0 {
 		return
 	}
-	list, seed := slices.Grow(s.entries[:0], len(changes))[:len(changes)], s.prog.LotSeed(t)
-	lines := slices.Grow(s.lines[:0], 2*len(changes))[:2*len(changes)]
-	for i := range changes {
-		ch := &changes[i]
-		list[i] = lots.Entry{Lot: lots.Draw(seed, uint64(ch.Source)), Value: uint64(i)}
-		lines[2*i], lines[2*i+1] = tiles[ch.Tile].layer.addresses(s.tiles[ch.Tile], ch.Cell)
+	memory := &s.ordering
+	if len(changes) > fewChanges {
+		memory = s.prog.orderings.Get().(*ordering)
+		defer s.prog.orderings.Put(memory)
 	}
-	prefetch.Lines(lines)
-	if s.sorter == nil {
-		s.sorter = new(lots.Sorter)
-	}
-	s.entries, s.lines = s.sorter.Sort(list), lines
+	entries := s.order(t, changes, memory)
 	for i := range changes {
 		if ch := &changes[i]; ch.Op == opVacate {
 			// It is applied again in its turn, in case the entity has entered the cell by then.
 			tiles[ch.Tile].layer.apply(s.tiles[ch.Tile], ch)
 		}
 	}
-	for _, e := range s.entries {
+	for _, e := range entries {
 		ch := &changes[e.Value]
 		switch {
 		case ch.Op == opAddList:
@@ -322,6 +316,36 @@ func (c *Context) Apply(t Time, patches []Patch, changes []Change) {
 	s.reportOverdrafts(t)
 }
 
+// ordering is the memory with which Apply puts changes in order.
+type ordering struct {
+	entries []lots.Entry
+	lines   []uintptr
+	sorter  *lots.Sorter
+}
+
+// fewChanges is the most changes that a region orders in memory of its own. For more it borrows
+// memory, since there may be far more regions than workers.
+const fewChanges = 128
+
+// order returns the indexes of changes of time t in the order of their lots, and prefetches their
+// cells.
+func (s *shared) order(t Time, changes []Change, memory *ordering) []lots.Entry {
+	tiles, seed := s.prog.Tiles, s.prog.LotSeed(t)
+	list := slices.Grow(memory.entries[:0], len(changes))[:len(changes)]
+	lines := slices.Grow(memory.lines[:0], 2*len(changes))[:2*len(changes)]
+	for i := range changes {
+		ch := &changes[i]
+		list[i] = lots.Entry{Lot: lots.Draw(seed, uint64(ch.Source)), Value: uint64(i)}
+		lines[2*i], lines[2*i+1] = tiles[ch.Tile].layer.addresses(s.tiles[ch.Tile], ch.Cell)
+	}
+	prefetch.Lines(lines)
+	if memory.sorter == nil {
+		memory.sorter = new(lots.Sorter)
+	}
+	memory.entries, memory.lines = memory.sorter.Sort(list), lines
+	return memory.entries
+}
+
 // Valid reports whether a decoded change can be applied to the program's tiles.
 func (ch *Change) Valid(p *Program) bool {
 	return int(ch.Tile) < len(p.Tiles) && ch.Cell < tileCells && ch.Op <= opAddList && int(ch.Kind) < len(p.Kinds)
@@ -331,6 +355,9 @@ func (ch *Change) Valid(p *Program) bool {
 func (b *Builder) settleTiles() {
 	p := b.prog
 	p.FirstTile = EntityID(len(p.EntityKind) + 1)
+	if len(p.Tiles) > 0 {
+		p.orderings = &sync.Pool{New: func() any { return new(ordering) }}
+	}
 	for i := range p.Tiles {
 		t := &p.Tiles[i]
 		if t.Side == 0 {
