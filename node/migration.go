@@ -29,6 +29,7 @@ func (w *world) reshape(t sim.Time) (migrated int, out []*parcel) {
 		defer w.linkTiles()
 		for _, r := range w.local() {
 			r.applyWrites(t)
+			r.tiles.copyAllRuns()
 		}
 		if w.remapped || w.unshared {
 			w.unshared = false

@@ -53,7 +53,9 @@ type outbox struct {
 	blobs  [][]byte
 	pubs   []publication
 	writes writes
-	least  sim.Time
+	// runs refers to the changes of tiles that several local regions hold.
+	runs  []changeRun
+	least sim.Time
 	// away holds the encoded events instead of msgs if the region belongs to another member.
 	away []byte
 	// sent is the number of events in away.
@@ -64,7 +66,7 @@ type outbox struct {
 func newOutbox() *outbox { return &outbox{least: sim.Never} }
 
 // isEmpty reports whether the outbox holds nothing for a local region.
-func (o *outbox) isEmpty() bool { return len(o.msgs)+len(o.pubs)+o.writes.len() == 0 }
+func (o *outbox) isEmpty() bool { return len(o.msgs)+len(o.pubs)+o.writes.len()+len(o.runs) == 0 }
 
 // add adds an event; blob is its payload if that is large.
 func (o *outbox) add(m *sim.Message, blob []byte) {
@@ -97,11 +99,21 @@ func (o *outbox) reset() {
 	o.least = sim.Never
 	o.away, o.sent = o.away[:0], 0
 	o.writes.reset()
+	o.runs = o.runs[:0]
+}
+
+// leastWrite returns the earliest time at which one of the batch's writes becomes visible, or Never.
+func (o *outbox) leastWrite() sim.Time {
+	t := o.writes.least()
+	for _, run := range o.runs {
+		t = min(t, run.first().Visible)
+	}
+	return t
 }
 
 // earliest returns the first time at which the batch has an effect, or Never.
 func (o *outbox) earliest() sim.Time {
-	t := min(o.least, o.writes.least())
+	t := min(o.least, o.leastWrite())
 	if len(o.pubs) > 0 {
 		t = min(t, o.pubs[0].visible)
 	}

@@ -31,8 +31,8 @@ type owned struct {
 	// leads holds each entity's lead in metres, up to the last slot that has had one. See
 	// checkJump.
 	leads []float32
-	// spawned lists the slots of the entities spawned since the last cut. It is empty if there is
-	// only one region.
+	// spawned lists the slots of the entities spawned since the last cut, other than on a grid. It is
+	// empty if there is only one region.
 	spawned []uint32
 }
 

@@ -59,3 +59,13 @@ func UnpackWrites(p *sim.Program, data []byte) ([]sim.Patch, []sim.Change, error
 	d.packedWrites(p, anyTile, nil, &w)
 	return w.patches, w.changes, d.done()
 }
+
+// RoomForChanges returns how many changes fit into the blocks that the run has allocated, apart from
+// those of pending piles and runs.
+func (in Inside) RoomForChanges() int {
+	blocks := len(in.w.blockStock.blocks)
+	for _, r := range in.w.local() {
+		blocks += len(r.tiles.blocks.spare) + len(r.tiles.tails.list)
+	}
+	return blocks * blockChanges
+}

@@ -31,6 +31,15 @@ func (w *world) tileReach(t *sim.Tile) float64 {
 	return around + w.limits.Range + w.margins.Hop
 }
 
+// rangeInPlaceOf returns a Limits.Range with which regions hold all the tiles that they hold after a
+// rollback that allows for jumps of hop.
+func (w *world) rangeInPlaceOf(hop float64) float64 {
+	if w.limits.Speed > 0 {
+		return w.prog.LongestRange() + fp.Unfused(2*hop) // as in Margins.Usual
+	}
+	return w.limits.Range + hop
+}
+
 // findHolders computes the holders of all tiles for the current map.
 func (w *world) findHolders() {
 	w.holders = make([]uint64, len(w.prog.Tiles)*((w.regions+63)>>6))
@@ -56,6 +65,7 @@ func (w *world) findHolders() {
 			set.add(region)
 		}
 	}
+	w.findSharedTiles()
 }
 
 // visitReach is tileReach for a tile of visitedKinds, from the tile's edge. It allows for 16 steps

@@ -4,50 +4,35 @@ import (
 	"container/heap"
 	"slices"
 	"sync"
-	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/declared"
-	"github.com/simnode/simnode/internal/base/prefetch"
 	"github.com/simnode/simnode/sim"
 )
 
 // This file holds the writes to tiles until they become visible.
 
 const (
-	// looseChanges is how many changes of one time are kept in a plain list.
-	looseChanges = 1 << 11
+	// mostLoose and leastLoose bound how many changes of one time are kept in a plain list.
+	mostLoose, leastLoose = 1 << 11, 1 << 7
 	// pileCount is the number of piles into which more are divided, by tile.
 	pileCount = 1 << 9
-	// blockChanges is how many changes a block holds.
-	blockChanges = 1 << 5
 )
+
+// looseLimit returns how many changes of one time a region keeps in a plain list. The memory of such
+// lists stays with the region, so it is less among many regions.
+func looseLimit(regions int) int { return min(max(8*mostLoose/regions, leastLoose), mostLoose) }
 
 // dueWrites holds the writes that become visible at one time.
 //
 // A phase may make millions. Only the order within a tile matters, so they are divided into piles,
-// each of which is applied within the cache. Piles grow by blocks, which all times share.
+// each of which is applied within the cache.
 type dueWrites struct {
 	at sim.Time
-	// writes holds the patches, and the changes unless piles is in use.
+	// writes holds the patches, and the changes while piles is nil.
 	writes
-	piles []pile
-}
-
-type changeBlock [blockChanges]sim.Change
-
-// pile is a list of n changes.
-type pile struct {
-	blocks []*changeBlock
-	last   *changeBlock
-	n      int
-}
-
-// appendTo appends the changes of the pile to a list.
-func (p *pile) appendTo(list []sim.Change) []sim.Change {
-	for i, b := range p.blocks {
-		list = append(list, b[:min(p.n-i*blockChanges, blockChanges)]...)
-	}
-	return list
+	piles *[pileCount]pile
+	// runs refers to further changes, which other regions hold too.
+	runs []changeRun
 }
 
 // writesHeap is a heap with the earliest writes first.
@@ -100,22 +85,23 @@ func (t *tiles) add(ch *sim.Change) {
 	if d == nil || d.at != ch.Visible {
 		d = t.at(ch.Visible)
 	}
-	if len(d.piles) == 0 {
-		if d.changes = append(d.changes, *ch); len(d.changes) > looseChanges {
-			t.pileUp(d)
-		}
-		return
+	if d.piles != nil {
+		d.piles[ch.Tile%pileCount].add(ch, &t.blocks)
+	} else if d.writes.add(ch); len(d.changes) >= t.looseLimit {
+		t.pileUp(d)
 	}
-	p := &d.piles[ch.Tile%pileCount]
-	if p.n%blockChanges == 0 {
-		p.last = t.newBlock()
-		p.blocks = append(p.blocks, p.last)
+}
+
+// addRun adds changes of one tile to d, which must be for their time.
+func (t *tiles) addRun(d *dueWrites, changes []sim.Change) {
+	if d.piles == nil && len(d.changes)+len(changes) >= t.looseLimit {
+		t.pileUp(d)
 	}
-	// Pointer arithmetic avoids a nil check, which would read the start of the block.
-	room := unsafe.Add(unsafe.Pointer(p.last), uintptr(p.n)%blockChanges*unsafe.Sizeof(*ch))
-	prefetch.Bytes(room, 3*unsafe.Sizeof(*ch)) // for the next changes
-	copyChange((*sim.Change)(room), ch)
-	p.n++
+	if d.piles == nil {
+		d.changes = append(d.changes, changes...)
+	} else {
+		d.piles[changes[0].Tile%pileCount].addAll(changes, &t.blocks)
+	}
 }
 
 // copyChange copies field by field. Wider loads of fields that have just been written would wait
@@ -134,39 +120,26 @@ func copyChange(to, ch *sim.Change) {
 
 // pileUp moves the changes of d into piles.
 func (t *tiles) pileUp(d *dueWrites) {
-	d.piles = slices.Grow(d.piles, pileCount)[:pileCount]
+	d.piles = takeFrom[[pileCount]pile](&t.blocks.stock.piles)
 	for i := range d.changes {
-		t.add(&d.changes[i])
+		ch := &d.changes[i]
+		d.piles[ch.Tile%pileCount].add(ch, &t.blocks)
 	}
 	d.changes = d.changes[:0]
-}
-
-func (t *tiles) newBlock() (b *changeBlock) {
-	if n := len(t.blocks); n > 0 {
-		b, t.blocks = t.blocks[n-1], t.blocks[:n-1]
-		return b
-	}
-	return (*changeBlock)(t.memory.Next(unsafe.Sizeof(*b), func(n int) unsafe.Pointer {
-		return unsafe.Pointer(unsafe.SliceData(make([]changeBlock, n)))
-	}))
 }
 
 // applyWrites applies the writes that become visible before time t.
 func (r *region) applyWrites(t sim.Time) {
 	for p := &r.tiles; p.due < t; {
+		r.postRuns()
 		d := heap.Pop(&p.pending).(*dueWrites)
 		delete(p.byTime, d.at)
+		p.copyRuns(d)
 		r.apply(d.at, d.patches, d.changes)
-		for i := range d.piles {
-			pile := &d.piles[i]
-			p.gathered = pile.appendTo(p.gathered[:0])
-			r.apply(d.at, nil, p.gathered)
-			p.blocks = append(p.blocks, pile.blocks...)
-			pile.blocks = pile.blocks[:0]
-			pile.n = 0
+		if d.piles != nil {
+			r.applyPiles(d)
 		}
 		d.reset()
-		d.piles = d.piles[:0]
 		p.spare = append(p.spare, d)
 		p.last = nil
 		p.due = sim.Never
@@ -174,6 +147,22 @@ func (r *region) applyWrites(t sim.Time) {
 			p.due = p.pending[0].at
 		}
 	}
+}
+
+// applyPiles applies the piles of d, and gives them up.
+func (r *region) applyPiles(d *dueWrites) {
+	stock := &r.world.blockStock
+	list := takeFrom[[]sim.Change](&stock.lists)
+	for i := range d.piles {
+		if pile := &d.piles[i]; pile.n > 0 {
+			*list = pile.appendTo((*list)[:0])
+			pile.empty(&r.tiles.blocks)
+			r.apply(d.at, nil, *list)
+		}
+	}
+	stock.lists.Put(list)
+	stock.piles.Put(d.piles)
+	d.piles = nil
 }
 
 func (r *region) apply(t sim.Time, patches []sim.Patch, changes []sim.Change) {
@@ -231,8 +220,13 @@ func (r *region) ownWrites() (list writes) {
 			}
 		}
 		list.changes = append(list.changes, d.changes...)
-		for i := range d.piles {
+		for i := 0; d.piles != nil && i < pileCount; i++ {
 			list.changes = d.piles[i].appendTo(list.changes)
+		}
+		for _, run := range d.runs {
+			if r.tiles.slots[run.first().Tile] != maxSlots {
+				list.changes = append(list.changes, run.changes()...)
+			}
 		}
 	}
 	list.changes = slices.DeleteFunc(list.changes, func(ch sim.Change) bool { return r.tiles.slots[ch.Tile] == maxSlots })

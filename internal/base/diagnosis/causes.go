@@ -24,7 +24,7 @@ const (
 	NoCheckpoint    Cause = "no-checkpoint"
 )
 
-// A Rollback says what has first made a run roll back and repeat work, although nothing had failed: a
+// A Rollback says what has last made a run roll back and repeat work, although nothing had failed: a
 // wrong hint, or an entity beyond the margins of its region. It is empty if nothing has.
 type Rollback string
 

@@ -407,7 +407,7 @@ func (s *State) recover(c *Recover, turn *team.Turn) error {
 	// After a handover, request a checkpoint: the new members need copies of their own.
 	j.Asked = j.Asked || (c.Reason == "" && c.Hop == 0 && !j.Away)
 	j.Hop = max(j.Hop, c.Hop)
-	j.Rollback = cmp.Or(j.Rollback, c.Rollback)
+	j.Rollback = cmp.Or(c.Rollback, j.Rollback)
 	j.Away, j.Deferred = false, false
 	j.Result = nil
 	if c.Reason != "" {

@@ -114,7 +114,7 @@ type Job struct {
 	// Hop is the jump in metres that the ghost margins must allow for. It is 0 until an entity has
 	// jumped farther than its model declares. It changes no result.
 	Hop float64 `json:"hop,omitempty"`
-	// Rollback says what has first required a Hop.
+	// Rollback says what has last required a Hop.
 	Rollback diagnosis.Rollback `json:"rollback,omitempty"`
 
 	// Checkpoints are the retained checkpoints, in order of number.
