@@ -28,12 +28,10 @@ type changeBlock struct {
 	_     [60]byte // fills the cache line
 }
 
-// put stores a change at index i.
-func (b *changeBlock) put(i int, ch *sim.Change) {
-	// Pointer arithmetic avoids a nil check, which would read the start of the block.
-	room := unsafe.Add(unsafe.Pointer(b), uintptr(i)*unsafe.Sizeof(*ch))
-	prefetch.Bytes(room, 3*unsafe.Sizeof(*ch)) // for the next changes
-	copyChange((*sim.Change)(room), ch)
+// at returns change i. It uses pointer arithmetic to avoid a nil check, which would read the start of
+// the block.
+func (b *changeBlock) at(i uintptr) *sim.Change {
+	return (*sim.Change)(unsafe.Add(unsafe.Pointer(b), i*unsafe.Sizeof(sim.Change{})))
 }
 
 // pile is a list of n changes.
@@ -45,7 +43,9 @@ type pile struct {
 
 func (p *pile) add(ch *sim.Change, from *blockSupply) {
 	p.makeRoom(from)
-	p.last.put(int(uint(p.n)%blockChanges), ch)
+	room := p.last.at(uintptr(p.n) % blockChanges)
+	prefetch.Bytes(unsafe.Pointer(room), 3*unsafe.Sizeof(*ch)) // for the next changes
+	copyChange(room, ch)
 	p.n++
 }
 

@@ -87,7 +87,7 @@ func (t *tiles) add(ch *sim.Change) {
 	}
 	if d.piles != nil {
 		d.piles[ch.Tile%pileCount].add(ch, &t.blocks)
-	} else if d.writes.add(ch); len(d.changes) >= t.looseLimit {
+	} else if d.changes = append(d.changes, *ch); len(d.changes) >= t.looseLimit {
 		t.pileUp(d)
 	}
 }

@@ -2,7 +2,9 @@ package node
 
 import (
 	"math/bits"
+	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/prefetch"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -60,7 +62,9 @@ func (r *region) shareChange(ch *sim.Change) {
 	if tail.from == tail.to {
 		r.beginRun(tail, ch)
 	}
-	tail.block.put(int(tail.to), ch)
+	room := tail.block.at(uintptr(tail.to))
+	prefetch.Bytes(unsafe.Pointer(room), 3*unsafe.Sizeof(*ch)) // for the next changes
+	copyChange(room, ch)
 	tail.to++
 }
 
