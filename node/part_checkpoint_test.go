@@ -27,6 +27,8 @@ type checkpointed struct {
 	got   *tape
 	// odds is the probability that a cut takes a checkpoint.
 	odds float64
+	// spoils is the probability that writing a checkpoint fails.
+	spoils float64
 	// open is the checkpoint being written, if any.
 	open *memoryCheckpoint
 	left int
@@ -40,7 +42,7 @@ func (c *checkpointed) cutEnded(at sim.Time) {
 	c.must(c.merger.Floor(at, c.nextObs))
 	n := c.shelf.next()
 	k := &memoryCheckpoint{number: n, at: at, chunks: map[int][]chunkOf{}, lines: len(c.got.lines)}
-	c.open, c.left, c.bad = k, len(c.parts), c.rand.Bernoulli(0.2)
+	c.open, c.left, c.bad = k, len(c.parts), c.rand.Bernoulli(c.spoils)
 	var captures []*node.Capture
 	for _, p := range c.parts {
 		capture, err := p.Checkpoint(n, at)
@@ -134,7 +136,7 @@ func TestPartsResume(t *testing.T) {
 		got := &tape{}
 		s := &memoryStore{}
 		members := 1 + int(seed%3)
-		c := &checkpointed{shelf: s, got: got, odds: 0.7}
+		c := &checkpointed{shelf: s, got: got, odds: 0.7, spoils: 0.2}
 		c.testCluster = newTestClusterWith(t, seed, members, 2, func() *sim.Program { return tameProgram(t, seed) }, got, func(_ int, o *node.PartOptions) {
 			o.Checkpoints = true
 		})

@@ -316,7 +316,7 @@ func (x *trial) onMembers(members, regions int, taken *memoryStore) ending {
 	e := ending{layout: fmt.Sprintf("%d members with %d regions each, balanced %t", members, regions/members, balanced)}
 	x.count("clusters", true)
 	for hop, from, on := 0.0, x.from, x.shelf; ; {
-		c := &checkpointed{shelf: taken, got: x.got, odds: 0.15}
+		c := &checkpointed{shelf: taken, got: x.got, odds: 0.15, spoils: 0.2}
 		program := func() *sim.Program { return x.recipe.programIn(x.t, x.paging) }
 		sheets := x.drawSheets(members * (regions / members))
 		seed := x.rand.Uint64()
