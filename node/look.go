@@ -28,7 +28,7 @@ type Question struct {
 	Entity sim.EntityID
 	// Name asks for the Briefs of these entities.
 	Name []sim.EntityID
-	// Search asks for the Briefs of entities whose kind or label contains this text.
+	// Search asks for the Briefs of the entities that this text finds; see Sought.
 	Search string
 	// Regions asks for a RegionView of each region.
 	Regions bool
@@ -70,7 +70,7 @@ type RegionView struct {
 	Box *sim.Box
 }
 
-// maxFound is the maximum number of search results that one process returns for each SearchRank.
+// maxFound is the maximum number of search results that one process returns for each Match.Rank.
 const maxFound = 50
 
 // Merge adds the answer b of one node to a. The zero Answer is a valid starting point.
@@ -261,43 +261,29 @@ func (r inspector) label(e *entity) string {
 }
 
 func (c *scheduler) search(text string, a *Answer) {
-	var kinds sim.KindSet
+	kinds := make([]string, len(c.w.prog.Kinds))
 	for i, k := range c.w.prog.Kinds {
-		if c.w.declared.Agents[i] != nil {
+		if c.w.declared.Agents[i] != nil { // The name of such a kind stands for its agents.
 			c.searchAgents(i, text, a)
-		} else if strings.Contains(strings.ToLower(k.Name), text) {
-			kinds |= 1 << i
+		} else {
+			kinds[i] = k.Name
 		}
 	}
+	sought := Seek(text)
 	var found [searchRanks][]Brief
 	for _, r := range c.own {
 		r.ents.each(func(slot uint32, e *entity) {
-			label := inspector{r}.label(e)
-			if kinds&(1<<e.kind) == 0 && !strings.Contains(strings.ToLower(label), text) {
+			match := sought.Match(kinds[e.kind], e.id, inspector{r}.label(e))
+			if match == NoMatch {
 				return
 			}
 			a.Found++
-			if rank := SearchRank(c.w.prog.Kinds[e.kind], label, text); len(found[rank]) < maxFound {
+			if rank := match.Rank(c.w.prog.Kinds[e.kind]); len(found[rank]) < maxFound {
 				found[rank] = append(found[rank], inspector{r}.brief(slot, a.At))
 			}
 		})
 	}
 	a.Briefs = append(a.Briefs, slices.Concat(found[:]...)...)
-}
-
-// searchRanks is the number of values that SearchRank can return.
-const searchRanks = 3
-
-// SearchRank ranks a search result, lowest first: an exact match of the label, then kinds that are
-// drawn, then hidden kinds.
-func SearchRank(k *sim.KindInfo, label, text string) int {
-	switch {
-	case strings.EqualFold(label, text):
-		return 0
-	case !k.Style.Hidden:
-		return 1
-	}
-	return 2
 }
 
 func (c *scheduler) regionViews() (list []RegionView) {

@@ -103,21 +103,7 @@ func (c *scheduler) searchAgents(kind int, text string, a *Answer) {
 			lowest = lowest[:min(len(lowest), maxFound)]
 		})
 	}
-	for _, b := range lowest {
-		b.Label = distinctLabel(c.w.declared.Agents, kind, b.Label)
-		a.Briefs = append(a.Briefs, b)
-	}
-}
-
-// distinctLabel names the swarm in a label such as "fish 17" if another swarm has that kind too.
-func distinctLabel(tables agents.Set, kind int, label string) string {
-	end := strings.LastIndex(label, " ")
-	for other, t := range tables {
-		if other != kind && t != nil && end > 0 && slices.Contains(t.Kinds, label[:end]) {
-			return tables[kind].Name + label[end:]
-		}
-	}
-	return label
+	a.Briefs = append(a.Briefs, lowest...)
 }
 
 // soughtAgents reads a part of the name of a table or of a kind of agents, which an ID may follow,

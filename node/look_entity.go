@@ -39,6 +39,8 @@ type Event struct {
 	Entity, Source sim.EntityID
 	Payload        []sim.Field
 	Stamp          Stamp
+	// Label is that of Entity. Only Handled.Event sets it.
+	Label string `json:",omitempty"`
 }
 
 // Neighbour is an entity as another one sees it, without a label.
@@ -87,7 +89,10 @@ func (r inspector) inspect(slot uint32, t sim.Time, inbox []*outbox) *Inspection
 }
 
 func (r inspector) describe(e *entity, m *sim.Message, blobs [][]byte) Event {
-	return Event{m.Time, m.Event(), e.kind, e.id, m.Source(), r.world.prog.PayloadFields(m.Event(), r.payloadAt(m, blobs)), StampOf(m)}
+	return Event{
+		Time: m.Time, Event: m.Event(), Kind: e.kind, Entity: e.id, Source: m.Source(), Stamp: StampOf(m),
+		Payload: r.world.prog.PayloadFields(m.Event(), r.payloadAt(m, blobs)),
+	}
 }
 
 // isAbsent reports whether an entity is not there yet; see sim.Builder.DeclareAbsence.

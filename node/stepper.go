@@ -51,7 +51,12 @@ type Handled struct {
 func (e *Handled) Read(g Gauge) float64 { return g(e.r, e.r.slot, e.Message.Time) }
 
 // Event describes the event, with its payload decoded.
-func (e *Handled) Event() Event { return inspector{e.r}.describe(e.r.self, e.Message, e.r.blobs.data) }
+func (e *Handled) Event() Event {
+	event := inspector{e.r}.describe(e.r.self, e.Message, e.r.blobs.data)
+	state := e.r.kinds[e.Kind].store.At(e.r.self.state)
+	event.Label = e.r.world.prog.Kinds[e.Kind].TrackLabel(e.Entity, state)
+	return event
+}
 
 // NewStepper sets a program up at its start or, if from is not nil, at that checkpoint. The sink
 // may be nil.

@@ -282,7 +282,7 @@ func (r *local) WhileRunning(ctx context.Context, f func(context.Context) error)
 
 func (r *local) Pause(ctx context.Context) error { return r.command(ctx, "pause", live.Run.Pause) }
 func (r *local) Continue(ctx context.Context) error {
-	return r.command(ctx, "continue", live.Run.Continue)
+	return r.command(ctx, "resume", live.Run.Continue)
 }
 
 // command steers through the viewer if this process has one for the run, since it may be leading

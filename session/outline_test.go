@@ -81,7 +81,7 @@ func TestAResumeOnNodesAndItsViewSetUpOutlines(t *testing.T) {
 			t.Errorf("for %d nodes: %d, partial %t", c.nodes, p.Spec.Nodes, p.Program.IsPartial())
 		}
 		source := sourceOf(p, c.Models)
-		if described, err := source.Outline(); err != nil || !described.IsPartial() {
+		if described, _, err := source.Outline(); err != nil || !described.IsPartial() {
 			t.Error("the view has no outline: ", err)
 		}
 		if replayed, err := source.Setup(); err != nil || replayed.IsPartial() {

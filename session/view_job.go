@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/formats/agentfiles"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/results/titles"
 	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/view"
@@ -57,6 +58,7 @@ func sourceOf(p *plan.Plan, models []sim.Model) view.Source {
 	}
 	journal := p.Program.Journal
 	file := p.Paging()
+	titled := titles.Set{Model: p.Model.Titles, Scenario: p.Titles}
 	setUp := func(keep sim.Keep) (_ *sim.Program, err error) {
 		o := options
 		o.Keep = keep
@@ -74,8 +76,11 @@ func sourceOf(p *plan.Plan, models []sim.Model) view.Source {
 		return again.Program, nil
 	}
 	return view.Source{
-		Setup:   func() (*sim.Program, error) { return setUp(nil) },
-		Outline: func() (*sim.Program, error) { return setUp(plan.Outline) },
+		Setup: func() (*sim.Program, error) { return setUp(nil) },
+		Outline: func() (*sim.Program, titles.Set, error) {
+			outline, err := setUp(plan.Outline)
+			return outline, titled, err
+		},
 	}
 }
 

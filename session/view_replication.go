@@ -10,6 +10,7 @@ import (
 
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/setting"
+	"github.com/simnode/simnode/internal/results/titles"
 	"github.com/simnode/simnode/internal/run/replicate"
 	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/node"
@@ -34,6 +35,10 @@ func (v *View) ShowReplication(ctx context.Context, s *sweep.Sweep, point, repli
 	}
 	o.Regions = max(regions, 1)
 	source := view.Source{Setup: func() (*sim.Program, error) { return o.Program(setup) }}
+	source.Outline = func() (*sim.Program, titles.Set, error) {
+		p, err := o.Program(setup)
+		return p, titles.Set{Model: s.Template.Model.Titles, Scenario: s.Template.Titles}, err
+	}
 	if o.From != nil {
 		source.Start.At = o.From.At
 		source.Start.Read = func(_ context.Context, restore func(*node.Restore, []byte) error) error {

@@ -9,31 +9,12 @@ import (
 	"github.com/simnode/simnode/internal/results/titles"
 )
 
-// seriesTitles maps the name of each series to what the report calls it. No two are called the same.
-// It also has the groups of series that are plotted together, such as the states of a part.
+// seriesTitles is the result of titles.Set.OfAllSeries.
 type seriesTitles map[string]string
 
 func (r Run) seriesTitles() seriesTitles {
-	program := r.Scenario.Program
 	set := titles.Set{Model: r.Scenario.Model.Titles, Scenario: r.Scenario.Titles}
-	titled := seriesTitles{}
-	uses := map[string]int{}
-	for _, series := range program.Series {
-		title := cmp.Or(set.OfSeries(program, series.Name), series.Name)
-		titled[series.Name] = title
-		uses[title]++
-	}
-	for name, title := range titled {
-		if uses[title] > 1 && title != name {
-			titled[name] = title + " (" + name + ")"
-		}
-	}
-	for _, plot := range program.Plots {
-		if titled[plot.Title] == "" {
-			titled[plot.Title] = set.Declared(titles.SeriesPrefix + plot.Title)
-		}
-	}
-	return titled
+	return set.OfAllSeries(r.Scenario.Program)
 }
 
 // all returns the titles of some series.

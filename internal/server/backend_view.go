@@ -90,7 +90,7 @@ func (n *Node) serveSteer(ctx context.Context, q steerRequest) (steered bool, _ 
 		}
 		return false, nil
 	}
-	command := view.Command{Action: "continue"}
+	command := view.Command{Action: "resume"}
 	if q.To == control.Paused {
 		command.Action = "pause"
 	}

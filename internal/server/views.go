@@ -12,6 +12,7 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/results/titles"
 	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved/spotcheck"
@@ -251,7 +252,7 @@ func (s scene) newView(source view.Source) ownView {
 	var once sync.Once
 	var journal *sim.Journal
 	var noJournal error
-	setUp := func(unpack func(string, []byte, []sim.Model, control.Spec) (*plan.Plan, error)) (p *sim.Program, err error) {
+	setUp := func(unpack func(string, []byte, []sim.Model, control.Spec) (*plan.Plan, error)) (p *sim.Program, titled titles.Set, err error) {
 		err = guard("the setup of "+job.ID, func() error {
 			unpacked, err := unpack(job.Name, s.bundle, s.models, plan.SpecOf(job))
 			if err != nil {
@@ -263,16 +264,20 @@ func (s scene) newView(source view.Source) ownView {
 					"or submit it again if it has finished", job.ID, d.Cause())
 			}
 			p = unpacked.Program
+			titled = titles.Set{Model: unpacked.Model.Titles, Scenario: unpacked.Titles}
 			if job.Gate != nil {
 				once.Do(func() { journal, noJournal = s.openJournal(p.Journal) })
 				p.Journal = journal
 			}
 			return noJournal
 		})
-		return p, err
+		return p, titled, err
 	}
 	source.MostEntities = maxReplayEntities
-	source.Setup = func() (*sim.Program, error) { return setUp(s.unpacker.Unpack) }
-	source.Outline = func() (*sim.Program, error) { return setUp(s.unpacker.UnpackOutline) }
+	source.Setup = func() (*sim.Program, error) {
+		p, _, err := setUp(s.unpacker.Unpack)
+		return p, err
+	}
+	source.Outline = func() (*sim.Program, titles.Set, error) { return setUp(s.unpacker.UnpackOutline) }
 	return ownView{view.New(source), sync.OnceValues(s.parameters)}
 }

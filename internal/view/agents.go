@@ -99,6 +99,17 @@ func (d *description) agentName(address sim.EntityID) string {
 	return "agent " + strconv.FormatUint(id, 10) + " of " + d.agents[kind].Name
 }
 
+// distinctLabel names the swarm in a label such as "fish 17" if another swarm has that kind too.
+func (d *description) distinctLabel(kind int, label string) string {
+	end := strings.LastIndex(label, " ")
+	for other, t := range d.agents {
+		if other != kind && t != nil && end > 0 && slices.Contains(t.Kinds, label[:end]) {
+			return d.agents[kind].Name + label[end:]
+		}
+	}
+	return label
+}
+
 // entityOrAgentOf is entityOf, but also accepts the address of an agent.
 func (d *description) entityOrAgentOf(text string) (sim.EntityID, error) {
 	id, err := strconv.ParseUint(strings.TrimSpace(text), 10, 64)

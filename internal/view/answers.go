@@ -189,7 +189,8 @@ type Command struct {
 	// Action is one of:
 	//
 	//	pause
-	//	continue
+	//	continue plays on from the time shown
+	//	resume   is continue, but skips from the past to the run itself if there are no breakpoints
 	//	step     takes Count steps of By: "event" (the default), "lookahead" or a duration;
 	//	         a negative Count steps backwards
 	//	goto     moves to the time To
@@ -234,16 +235,21 @@ type Event struct {
 	Payload []sim.Field  `json:"payload"`
 	// Stamp says where the event comes from, for "causes".
 	Stamp string `json:"stamp"`
+	// Name is that of Entity, as in Brief. The events in an Entity or a Trace have none.
+	Name string `json:"name,omitempty"`
 }
 
 // Point is x, y and z in the space's units.
 type Point [3]float64
 
-// Brief identifies an entity.
+// Brief identifies an entity. It is the answer to "named?name=TEXT": the one entity that has this
+// name at the time shown, or else the only one that the search finds.
 type Brief struct {
-	ID    sim.EntityID `json:"id,string"`
-	Kind  string       `json:"kind"`
-	Label string       `json:"label,omitempty"`
+	ID   sim.EntityID `json:"id,string"`
+	Kind string       `json:"kind"`
+	// Name is what to show, and finds the entity wherever a name is accepted; see node.Name.
+	Name  string `json:"name"`
+	Label string `json:"label,omitempty"`
 	// Position is where the map draws it.
 	Position Point `json:"position"`
 }
@@ -293,6 +299,8 @@ type Trace struct {
 	Events []Traced `json:"events"`
 	// Linked answers linked=1 with the entities that the events refer to, as far as they exist.
 	Linked []Brief `json:"linked,omitempty"`
+	// Earlier answers earlier=1 with the numbers in the state after the events that precede Events.
+	Earlier []FieldHistory `json:"earlier,omitempty"`
 }
 
 // Traced is a handled event with its effects.
@@ -310,7 +318,7 @@ type Traced struct {
 }
 
 // Found is the answer to "search?text=TEXT": the entities whose ID is the text, or whose kind or
-// label contains it.
+// name contains it.
 type Found struct {
 	Entities []Brief `json:"entities"`
 	Count    int     `json:"count"`

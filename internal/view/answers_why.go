@@ -72,6 +72,7 @@ type Lanes struct {
 type EntityLanes struct {
 	ID    sim.EntityID `json:"id,string"`
 	Kind  string       `json:"kind"`
+	Name  string       `json:"name"`
 	Label string       `json:"label,omitempty"`
 	// Until is the time of its removal, or else Lanes.To.
 	Until Moment `json:"until"`

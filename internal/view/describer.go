@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 
+	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -92,7 +93,8 @@ func (d *describer) begin(e *visit) bool {
 	}
 	e.listen()
 	d.wanted, d.state = d.wanted[1:], stateBefore(e)
-	d.current = Occurrence{Event: d.event(new(e.Event())), Done: e.at.done, Changes: []Change{}}
+	event := e.Event()
+	d.current = Occurrence{Event: d.event(&event), Label: event.Label, Done: e.at.done, Changes: []Change{}}
 	d.current.Source = e.Message.Sender()
 	return true
 }
@@ -112,6 +114,7 @@ func (d *describer) end(e *visit) bool {
 	if o.Failure = e.failure; o.Failure == "" {
 		o.Label, o.Changes = e.Label(), firstItems(narrowed(changes(d.state, e.State())), &o.Omitted)
 	}
+	o.Name = node.Name(o.Kind, o.Entity, o.Label)
 	data, _ := json.Marshal(o) // Serve reports an error
 	d.kept = append(d.kept, described{o, linkOf(e), len(data)})
 	for d.bytes += len(data); d.bytes > maxListedBytes && len(d.kept) > 1; {

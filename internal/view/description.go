@@ -37,11 +37,7 @@ type description struct {
 }
 
 func describe(source *Source) (*description, error) {
-	setUp := source.Setup
-	if source.Outline != nil {
-		setUp = source.Outline
-	}
-	p, err := setUp()
+	p, titled, err := source.outline()
 	if err != nil {
 		return nil, err
 	}
@@ -57,7 +53,7 @@ func describe(source *Source) (*description, error) {
 	d.about = About{
 		Title: cmp.Or(p.Title, p.Model.Name), Model: p.Model.Name, Seed: p.Seed, End: moment(p.Horizon(0)), Start: p.Start,
 		Lookahead: moment(sim.Time(p.Limits.Lookahead)), Range: p.LongestRange(), Pictures: p.HasPictures(),
-		Events: []string{}, Series: []SeriesInfo{}, Plots: list(p.Plots), Networks: []Network{},
+		Events: []string{}, Series: []SeriesInfo{}, Plots: []sim.Plot{}, Networks: []Network{},
 		Figures: len(p.DrawnFigures()), Named: list(p.NamedAttributes()), Recording: source.recording != nil,
 		Base: len(p.BaseMap().Figures), Credit: strings.Join(p.BaseMap().Credits, " · "),
 	}
@@ -106,11 +102,7 @@ func describe(source *Source) (*description, error) {
 	for _, e := range p.Events {
 		d.about.Events = append(d.about.Events, e.Name)
 	}
-	for _, s := range p.Series {
-		series := describeSeries(s, p.ResultsInfo())
-		d.series = append(d.series, series)
-		d.about.Series = append(d.about.Series, series.SeriesInfo)
-	}
+	d.addSeries(titled)
 	return d, nil
 }
 
@@ -136,11 +128,18 @@ func list[T any](s []T) []T {
 func boxOf(b sim.Box) Box { return Box{b.Min.X, b.Min.Y, b.Max.X, b.Max.Y} }
 
 func (d *description) event(e *node.Event) Event {
-	return Event{moment(e.Time), d.prog.EventName(e.Event), e.Entity, d.prog.Kinds[e.Kind].Name, e.Source, list(e.Payload), stampText(e.Stamp)}
+	return Event{
+		Time: moment(e.Time), Event: d.prog.EventName(e.Event), Entity: e.Entity, Kind: d.prog.Kinds[e.Kind].Name,
+		Source: e.Source, Payload: list(e.Payload), Stamp: stampText(e.Stamp),
+	}
 }
 
 func (d *description) brief(b node.Brief) Brief {
-	return Brief{b.ID, d.prog.Kinds[b.Kind].Name, b.Label, Point{b.Position.X, b.Position.Y, b.Position.Z}}
+	if d.isAgent(b.ID) {
+		b.Label = d.distinctLabel(int(b.Kind), b.Label)
+	}
+	kind := d.prog.Kinds[b.Kind].Name
+	return Brief{b.ID, kind, node.Name(kind, b.ID, b.Label), b.Label, Point{b.Position.X, b.Position.Y, b.Position.Z}}
 }
 
 var clockSyntax = regexp.MustCompile(`^(?:(\d+)\s*d\s*)?(\d+):([0-5]\d)(?::([0-5]\d(?:\.\d+)?))?$`)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -24,6 +25,8 @@ type filter struct {
 	logged bool
 	// text is in lower case.
 	text string
+	// name is the same text, for the names of entities.
+	name node.Sought
 	// after is the position up to which nothing matches.
 	after position
 	// enough, unless 0, is the number of matches that completes the scan.
@@ -49,12 +52,21 @@ func (f *filter) end(e *visit) bool {
 	if f.logged && len(log) == 0 {
 		return false
 	}
-	if f.text != "" && !mentions(f.text, log...) && !mentions(f.text, e.replay.prog.EventName(e.Message.Event())) &&
-		(e.failure != "" || !mentions(f.text, e.Label())) {
+	if f.text != "" && !mentions(f.text, log...) && !mentions(f.text, e.replay.prog.EventName(e.Message.Event())) && !f.names(e) {
 		return false
 	}
 	f.matches.add(e.at)
 	return f.matches.count == f.enough
+}
+
+// names reports whether the text is the ID of an event's entity, or its name or a part of that.
+func (f *filter) names(e *visit) bool {
+	label := ""
+	if e.failure == "" { // a failed handler may have left a state that has no label
+		label = e.Label()
+	}
+	match := f.name.Match(e.replay.prog.Kinds[e.Kind].Name, e.Entity, label)
+	return match == node.ByName || match == node.ByID || match == node.ByPart || mentions(f.text, label)
 }
 
 // mentions reports whether a line contains a text, which is in lower case, in any case.
@@ -104,6 +116,7 @@ func (d *description) filterOf(q url.Values) (f *filter, err error) {
 	f = &filter{kinds: sim.AnyKind, event: -1, sent: q.Has("sent"), logged: q.Has("logged")}
 	if f.matches.most, err = limitOf(q, 200, maxListed); err == nil {
 		f.text, err = soughtText(q.Get("text"))
+		f.name = node.Seek(f.text)
 	}
 	if err == nil && q.Has("entity") {
 		f.entities, err = d.entitiesOf(q.Get("entity"), 200)

@@ -163,6 +163,9 @@ func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trac
 	}
 	t := &Trace{Entity: id, Events: []Traced{}}
 	tracer := &tracer{entity: id, from: from, kept: recent[tracedAccount]{most: limit}}
+	if q.Get("earlier") == "1" {
+		tracer.earlier = new(fieldHistories)
+	}
 	choose := func(origins []Checkpoint) []Checkpoint {
 		if q.Get("from") == "" {
 			return origins[defaultOrigin(origins):]
@@ -186,6 +189,7 @@ func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trac
 		t.From = moment(max(from, r.from))
 		t.To = moment(now)
 		t.Count = tracer.kept.count
+		t.Earlier = tracer.earlier.list()
 		for _, o := range tracer.kept.list() {
 			m, h := sim.Message{Key: o.Key, Seq: o.Seq}, r.prog.Handling(o.Row)
 			if details := r.prog.DetailsAfter(o.Row, id, o.Time); details != nil {
@@ -208,7 +212,7 @@ func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trac
 		if fatal {
 			t.Events[len(t.Events)-1].Failure = failure.Reason
 		}
-		return nil
+		return tracer.err
 	})
 }
 
@@ -221,6 +225,9 @@ type tracer struct {
 	replay *replay
 	// stamp is that of the event being handled.
 	stamp node.Stamp
+	// earlier, unless nil, gets the states that kept has no more room for.
+	earlier *fieldHistories
+	err     error
 }
 
 type tracedAccount struct {
@@ -239,9 +246,22 @@ func (t *tracer) After(e *node.Handled) bool {
 }
 
 func (t *tracer) add(account sim.Observation) {
+	if t.earlier != nil && t.kept.count >= t.kept.most && t.err == nil {
+		t.noteEarlier(t.kept.back(t.kept.most - 1).Observation)
+	}
 	account.Row = slices.Clone(account.Row)
 	_, done := t.replay.Now()
 	t.kept.add(tracedAccount{account, done, t.stamp})
+}
+
+func (t *tracer) noteEarlier(account sim.Observation) {
+	defer recoverStyle(&t.err)
+	p := t.replay.prog
+	if details := p.DetailsAfter(account.Row, t.entity, account.Time); details != nil {
+		t.earlier.add(account.Time, sim.DetailFields(details))
+	} else {
+		t.earlier.add(account.Time, p.Handling(account.Row).State)
+	}
 }
 
 // defaultOrigin returns the index of the origin at which a trace starts by default: two stored

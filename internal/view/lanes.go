@@ -5,6 +5,7 @@ import (
 	"net/url"
 	"slices"
 
+	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -100,6 +101,7 @@ func (v *Viewer) lanes(ctx context.Context, d *description, q url.Values) (*Lane
 			x.Lanes[i].Count, x.Lanes[i].Spans = spans.count, spans.list()
 		}
 		if x.ID != 0 {
+			x.Name = node.Name(x.Kind, x.ID, x.Label)
 			answer.Entities = append(answer.Entities, x.EntityLanes)
 		}
 	}

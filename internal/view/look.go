@@ -1,7 +1,6 @@
 package view
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -260,37 +259,6 @@ func (d *description) motion(m *sim.Motion, t sim.Time) []sim.Field {
 		fields = []sim.Field{number("course", "deg", v.X), number("speed", "m/s", v.Y), number("climb", "m/s", v.Z)}
 	}
 	return append(fields, sim.Field{Name: "since", Value: m.Start.String()}, sim.Field{Name: "until", Value: m.Stop.String()})
-}
-
-func (v *Viewer) search(ctx context.Context, d *description, q url.Values) (*Found, error) {
-	const most = 50
-	text := strings.TrimSpace(q.Get("text"))
-	if text == "" || len(text) > 200 {
-		return nil, errorf(Invalid, "search for %q: expected an id, or up to 200 bytes of a kind or label", clip(text))
-	}
-	question := node.Question{Search: text}
-	if ids := d.numbered(text); ids != nil {
-		question = node.Question{Name: ids}
-	}
-	a, err := v.settledLook(ctx, question)
-	if err != nil {
-		return nil, err
-	}
-	found := &Found{Entities: []Brief{}, Count: max(a.Found, len(a.Briefs))}
-	rank := func(b node.Brief) int { return node.SearchRank(d.prog.Kinds[b.Kind], b.Label, text) }
-	label := func(b node.Brief) string {
-		if d.isAgent(b.ID) {
-			return "" // each node has sent those with the lowest IDs
-		}
-		return b.Label
-	}
-	slices.SortFunc(a.Briefs, func(a, b node.Brief) int {
-		return cmp.Or(rank(a)-rank(b), strings.Compare(label(a), label(b)), cmp.Compare(a.ID, b.ID))
-	})
-	for _, b := range a.Briefs[:min(len(a.Briefs), most)] {
-		found.Entities = append(found.Entities, d.brief(b))
-	}
-	return found, nil
 }
 
 func (v *Viewer) load(ctx context.Context) (*Load, error) {

@@ -287,11 +287,26 @@ func (v *Viewer) play(ctx context.Context) error {
 	}
 }
 
+// resume is play for those who wait for the run's results. Without breakpoints, nothing is gained by
+// replaying the past on one core first.
+func (v *Viewer) resume(ctx context.Context) error {
+	st, err := v.source.Run.Status(ctx)
+	if err != nil {
+		return err
+	}
+	v.locked(func() {
+		if !st.Over && len(v.breakpoints) == 0 {
+			v.shown = false
+		}
+	})
+	return v.play(ctx)
+}
+
 // letRunContinue lets the run continue by itself, and reports whether it did. That requires that no
-// breakpoint can stop the run, and that no paced replay has yet to catch up with it.
+// breakpoint can stop the run, and that no replay has yet to catch up with it.
 func (v *Viewer) letRunContinue(ctx context.Context, breakpoints []*breakpoint) (bool, error) {
 	at, st, err := v.where(ctx)
-	mustCatchUp := at.time < st.Now && st.Pace > 0
+	mustCatchUp := at.time < st.Now
 	canStop := func(b *breakpoint) bool { return b.watches() || b.time > at.time }
 	if err != nil || st.Over || mustCatchUp || slices.ContainsFunc(breakpoints, canStop) {
 		return false, err

@@ -25,6 +25,20 @@ func TestInterruptedStepLeavesTheViewWhereItWas(t *testing.T) {
 	}
 }
 
+//simnode:race
+func TestContinuePlaysOnFromThePastAndResumeSkipsIt(t *testing.T) {
+	for action, want := range map[string]sim.Time{"continue": second(90), "resume": second(10)} {
+		b := watch(t, walkers(nil), 2)
+		b.goTo(second(90))
+		b.goTo(second(10))
+		past := b.shownReplay()
+		s := b.do(Command{Action: action})
+		if replayed, _ := past.now(); replayed != want || s.Phase != Ended || s.Replay {
+			t.Errorf("%s replays up to %v and leads to %+v, want %v and the end of the run", action, replayed, s, want)
+		}
+	}
+}
+
 func TestSeriesAreUnfinishedUntilTheEnd(t *testing.T) {
 	b := watch(t, example("grid-fault", shipped()["grid-fault"]), 1)
 	for _, at := range []sim.Time{1, b.prog.End / 2, b.prog.End - 1, b.prog.End} {

@@ -1,6 +1,7 @@
 package view
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/simnode/simnode/internal/results/titles"
@@ -10,11 +11,28 @@ import (
 // answeredSeries is a series as the answer to "about" has it.
 type answeredSeries struct {
 	SeriesInfo
+	// Title is what plots call the series, as in the report.
+	Title string `json:"title"`
 	// AnswerUnit is the unit in which the scenario asks for a result of a gauge or sample, if any.
 	// For "%", the values tell whether the series is itself a share.
 	AnswerUnit string `json:"answer_unit,omitempty"`
 	// AnswerFactor converts the values to AnswerUnit.
 	AnswerFactor float64 `json:"answer_factor,omitempty"`
+}
+
+// addSeries describes the series and the model's plots, with their titles.
+func (d *description) addSeries(set titles.Set) {
+	titled := set.OfAllSeries(d.prog)
+	for _, s := range d.prog.Series {
+		series := describeSeries(s, d.prog.ResultsInfo())
+		series.Title = titled[s.Name]
+		d.series = append(d.series, series)
+		d.about.Series = append(d.about.Series, series.SeriesInfo)
+	}
+	for _, plot := range d.prog.Plots {
+		plot.Title = cmp.Or(titled[plot.Title], plot.Title)
+		d.about.Plots = append(d.about.Plots, plot)
+	}
 }
 
 // describeSeries describes a series, with the unit of the first result that suits it. results is

@@ -93,6 +93,8 @@ func (v *Viewer) answer(ctx context.Context, c Call) (any, error) {
 		return v.tracks(ctx, d, q)
 	case "search":
 		return v.search(ctx, d, q)
+	case "named":
+		return v.named(ctx, d, q)
 	case "closest":
 		return v.closest(ctx, d, q)
 	case "series":
@@ -107,7 +109,7 @@ func (v *Viewer) answer(ctx context.Context, c Call) (any, error) {
 		return v.pictures(ctx, d)
 	}
 	return nil, errorf(NotFound, "unknown view call %q: expected about, state, control, frame, figures, base, terrain, entity, "+
-		"road, trace, events, causes, lanes, tracks, search, closest, series, marks, stretch, load or pictures", clip(c.Name))
+		"road, trace, events, causes, lanes, tracks, search, named, closest, series, marks, stretch, load or pictures", clip(c.Name))
 }
 
 // limitOf parses the query parameter limit.

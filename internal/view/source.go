@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/record/playback"
+	"github.com/simnode/simnode/internal/results/titles"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -15,8 +16,9 @@ import (
 type Source struct {
 	// Setup returns a new program of the scenario, the same each time.
 	Setup func() (*sim.Program, error)
-	// Outline, unless nil, is like Setup, but its program may be partial.
-	Outline func() (*sim.Program, error)
+	// Outline, unless nil, is like Setup, but its program may be partial. It also returns the titles
+	// of the model and the scenario.
+	Outline func() (*sim.Program, titles.Set, error)
 	// Run is the run itself. If it is nil, the view starts with a replay up to Reached, and Digest
 	// has the meaning of Status.Digest.
 	Run     Run
@@ -35,6 +37,15 @@ type Source struct {
 
 	// recording is nil unless the viewer comes from OpenRecording.
 	recording *playback.File
+}
+
+// outline calls Outline, or else Setup.
+func (s *Source) outline() (*sim.Program, titles.Set, error) {
+	if s.Outline != nil {
+		return s.Outline()
+	}
+	p, err := s.Setup()
+	return p, titles.Set{}, err
 }
 
 // Checkpoint is a stored checkpoint.

@@ -212,6 +212,7 @@ func (v *Viewer) State(ctx context.Context) (*State, error) {
 	}
 	if v.last != nil {
 		s.Last = new(d.event(v.last))
+		s.Last.Name = node.Name(s.Last.Kind, v.last.Entity, v.last.Label)
 	}
 	v.mu.Unlock()
 	at, st, err := v.where(ctx)
@@ -296,6 +297,8 @@ func (v *Viewer) command(c Command, d *description, st Status) error {
 		return v.enqueue(order{do: v.pause}, true)
 	case "continue":
 		return v.enqueue(order{do: v.play, plays: true}, true)
+	case "resume":
+		return v.enqueue(order{do: v.resume, plays: true}, true)
 	case "goto":
 		to, err := d.timeOf(c.To)
 		if err != nil {
@@ -322,7 +325,7 @@ func (v *Viewer) command(c Command, d *description, st Status) error {
 		}
 		return nil
 	}
-	return errorf(Invalid, "unknown action %q: expected pause, continue, step, goto, pace, break or unbreak", clip(c.Action))
+	return errorf(Invalid, "unknown action %q: expected pause, continue, resume, step, goto, pace, break or unbreak", clip(c.Action))
 }
 
 func (v *Viewer) setPace(ctx context.Context, pace float64, st Status) error {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"net/url"
-	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -23,7 +22,7 @@ func (e *Env) inspectCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "inspect",
 		Short: "Show an entity or an agent of a run",
-		Long: `Shows the entity with the ID or label ENTITY at the run's current time: its state, what it has published, its
+		Long: `Shows the entity with the name or ID ENTITY at the run's current time: its state, what it has published, its
 pending events and what it sees. It does not pause the run.
 
 For an agent of a swarm, give its kind and ID, as in "wolf 17". The ID alone is enough unless another swarm, or an entity
@@ -51,7 +50,7 @@ func (e *Env) traceCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "trace",
 		Short: "Show the last events of an entity",
-		Long: `Shows the last events that the entity with the ID or label ENTITY has handled up to the run's current time, each
+		Long: `Shows the last events that the entity with the name or ID ENTITY has handled up to the run's current time, each
 with its payload, what the handler did and logged, and how the state changed. The events are found by replaying that
 period.`,
 	}
@@ -77,39 +76,17 @@ period.`,
 	})
 }
 
-// findEntity returns the entity that text names: by its id, by its label, or as the only match of
-// the page's search.
+// findEntity returns the entity that text names. An ID is taken as it is, since its entity need not
+// exist at this time.
 func (v *jobView) findEntity(ctx context.Context, text string) (sim.EntityID, error) {
-	const listed = 10
 	if text = strings.TrimSpace(text); isNumber(text) {
 		return parseEntity(text)
 	}
-	found, err := askView[view.Found](ctx, v, "search", url.Values{"text": {text}})
+	found, err := askView[view.Brief](ctx, v, "named", url.Values{"name": {text}})
 	if err != nil {
 		return 0, err
 	}
-	matches := slices.DeleteFunc(slices.Clone(found.Entities), func(b view.Brief) bool { return !strings.EqualFold(b.Label, text) })
-	if len(matches) == 0 {
-		matches = found.Entities
-	}
-	switch len(matches) {
-	case 0:
-		return 0, usage.Errorf("no entity has %q in its label or kind at this time: specify part of a label, or an ID", text)
-	case 1:
-		return matches[0].ID, nil
-	}
-	var names []string
-	for _, b := range found.Entities[:min(len(found.Entities), listed)] {
-		names = append(names, summary.OneLine(briefText(b)))
-	}
-	if found.Count > len(names) {
-		names = append(names, "…")
-	}
-	if first := found.Entities[0]; agents.IsAddress(uint64(first.ID)) {
-		return 0, usage.Errorf("%d agents or entities match %q; specify one, as in %q: %s",
-			found.Count, text, first.Label, strings.Join(names, ", "))
-	}
-	return 0, usage.Errorf("%d entities match %q; specify one by its ID: %s", found.Count, text, strings.Join(names, ", "))
+	return found.ID, nil
 }
 
 func isNumber(text string) bool { return strings.Trim(strings.TrimSpace(text), "0123456789") == "" }
@@ -122,15 +99,12 @@ func parseEntity(text string) (sim.EntityID, error) {
 	return sim.EntityID(id), nil
 }
 
-// briefText formats an entity, as in "aircraft 17 (ATL-BOS)", or an agent, as in "wolf 17".
+// briefText formats an entity, as in "ATL-BOS (aircraft, ID 17)", or an agent, as in "wolf 17".
 func briefText(b view.Brief) string {
-	if b.Label != "" && agents.IsAddress(uint64(b.ID)) {
-		return b.Label
+	if agents.IsAddress(uint64(b.ID)) {
+		return b.Name
 	}
-	if b.Label == "" {
-		return fmt.Sprintf("%s %d", b.Kind, b.ID)
-	}
-	return fmt.Sprintf("%s %d (%s)", b.Kind, b.ID, b.Label)
+	return b.WithID()
 }
 
 func valueText(f sim.Field) string {

@@ -198,7 +198,7 @@ breakpoints. Ctrl-C only stops waiting.`,
 	}
 	cmd.Flags().Var(&steps, "count", "number of steps (default 1)")
 	cmd.Flags().BoolVar(&back, "back", false, "step backwards")
-	entity := cmd.Flags().String("entity", "", "count only the events of the entity with this `ID` or label")
+	entity := cmd.Flags().String("entity", "", "count only the events of the entity with this name or `ID`")
 	return e.onView(cmd, "[BY]", func(ctx context.Context, v *jobView, by string) error {
 		if n, err := strconv.Atoi(by); err == nil && n > 0 {
 			return usage.Errorf("%[1]d has no unit: use --count %[1]d for that many events, or a duration such as %[1]ds", n)
@@ -276,7 +276,7 @@ series or an attribute with a number, and matches when it becomes true. With no 
 lists the breakpoints.`,
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&entity, "entity", "", "match the events of the entity with this `ID` or label")
+	flags.StringVar(&entity, "entity", "", "match the events of the entity with this name or `ID`")
 	flags.StringVar(&b.Kind, "kind", "", "match the events of entities of this `KIND`")
 	flags.StringVar(&b.Event, "event", "", "match events with this `NAME`")
 	flags.StringVar(&b.Log, "log", "", "match events that log a line with this `TEXT`")
@@ -351,7 +351,7 @@ func stateLines(s *view.State) []string {
 		}
 	}
 	if e := s.Last; e != nil {
-		lines = append(lines, fmt.Sprintf("%s %d handled %s", e.Kind, e.Entity, eventText(*e)))
+		lines = append(lines, view.Brief{ID: e.Entity, Kind: e.Kind, Name: e.Name}.WithID()+" handled "+eventText(*e))
 	}
 	return lines
 }

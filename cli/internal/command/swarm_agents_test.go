@@ -33,6 +33,6 @@ func TestInspectFindsAndListsAgents(t *testing.T) {
 		t.Errorf("found %+v", bird)
 	}
 	v.says(Done, "held by  block ", "inspect", "birds 2500")
-	v.says(Done, "birds 2 (block 2) at 2s", "inspect", "block 2")
+	v.says(Done, "block 2 (birds, ID 2) at 2s", "inspect", "block 2")
 	v.says(BadUsage, `2500 agents or entities match "birds"; specify one, as in "bird 1": bird 1, bird 2, `, "inspect", "birds")
 }

@@ -47,7 +47,7 @@ func TestCommandsFindEntitiesByLabel(t *testing.T) {
 	if repair.Label != "repair" {
 		t.Fatalf("found %+v", repair.Brief)
 	}
-	v.says(Done, "(arrivals at repair)", "inspect", "at rep")
+	v.says(Done, "arrivals at repair (source, ID ", "inspect", "at rep")
 	if s := answerOf[view.State](v, "step", "--entity", "repair"); s.Last.Entity != repair.ID {
 		t.Errorf("step: %+v", s.Last)
 	}
@@ -57,7 +57,7 @@ func TestCommandsFindEntitiesByLabel(t *testing.T) {
 	if s := answerOf[view.State](v, "break", "--entity", "repair"); s.Breakpoints[0].Entity != repair.ID {
 		t.Errorf("break: %+v", s.Breakpoints)
 	}
-	v.says(BadUsage, `entities match "station"; specify one by its ID: station `, "inspect", "station")
+	v.says(BadUsage, `entities match "station"; specify one by its name or ID: `, "inspect", "station")
 	v.says(BadUsage, `no entity has "\x1b[2J"`, "inspect", "\x1b[2J")
 	v.says(BadUsage, "not a valid entity ID", "inspect", " ")
 	v.says(BadUsage, "needs a unit, as in 14s, 14min or 14h", "goto", "14")

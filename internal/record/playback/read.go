@@ -290,7 +290,7 @@ func (f *File) Look(q node.Question) (*node.Answer, error) {
 	if err == nil {
 		a.Arcs, err = f.arcDetails(q.Arcs, q.At)
 	}
-	text := strings.ToLower(q.Search)
+	sought := node.Seek(q.Search)
 	for id, e := range f.shown {
 		if id == q.Entity {
 			a.Entity = &node.Inspection{Brief: f.brief(e), Motion: &e.Motion, Public: e.published()}
@@ -298,8 +298,11 @@ func (f *File) Look(q node.Question) (*node.Answer, error) {
 				a.Entity = &node.Inspection{Brief: f.brief(e), State: e.fields}
 			}
 		}
-		matches := text != "" &&
-			strings.Contains(strings.ToLower(e.Label+"\n"+f.Kinds[e.Kind].Name), text)
+		ownID := id
+		if _, agent, isAgent := f.agents.Split(uint64(id)); isAgent {
+			ownID = sim.EntityID(agent)
+		}
+		matches := q.Search != "" && sought.Match(f.Kinds[e.Kind].Name, ownID, e.Label) != node.NoMatch
 		if matches || slices.Contains(q.Name, id) {
 			a.Briefs = append(a.Briefs, f.brief(e))
 		}

@@ -105,6 +105,30 @@ func (s Set) OfSeries(p *sim.Program, name string) string {
 	return title
 }
 
+// OfAllSeries maps the name of each series to what plots call it. No two are called the same. It also
+// has the groups of series that are plotted together, such as the states of a part, with "" for a
+// group that has no title.
+func (s Set) OfAllSeries(p *sim.Program) map[string]string {
+	titled := map[string]string{}
+	uses := map[string]int{}
+	for _, series := range p.Series {
+		title := cmp.Or(s.OfSeries(p, series.Name), series.Name)
+		titled[series.Name] = title
+		uses[title]++
+	}
+	for name, title := range titled {
+		if uses[title] > 1 && title != name {
+			titled[name] = title + " (" + name + ")"
+		}
+	}
+	for _, plot := range p.Plots {
+		if titled[plot.Title] == "" {
+			titled[plot.Title] = s.Declared(SeriesPrefix + plot.Title)
+		}
+	}
+	return titled
+}
+
 // Declared returns the title that was written for exactly this result or group, or "".
 func (s Set) Declared(path string) string {
 	for _, t := range slices.Concat(closestFirst(s.Scenario, path), closestFirst(s.Model, path)) {
