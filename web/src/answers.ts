@@ -34,7 +34,7 @@ export interface About {
 
 export interface Space { kind: "plane" | "torus" | "earth" | "none"; bounds: Box; periodic: [boolean, boolean]; on_network: boolean }
 export interface Network { name: string; nodes: number; edges: number; value: string; unit: string; max: number; details?: boolean }
-export interface SeriesInfo { name: string; kind: "counter" | "gauge" | "sample" | "table"; unit: string; doc: string; answer_unit?: string; answer_factor?: number }
+export interface SeriesInfo { name: string; title: string; kind: "counter" | "gauge" | "sample" | "table"; unit: string; doc: string; answer_unit?: string; answer_factor?: number }
 export interface Plot { title: string; series: string[] }
 
 export interface Kind {
@@ -107,8 +107,8 @@ export type Command =
   | { action: "unbreak"; id: number };
 
 export interface Breakpoint { id?: number; text?: string; time?: string; entity?: string; kind?: string; event?: string; when?: string; log?: string }
-export interface Event { time: Moment; event: string; entity: string; kind: string; source: string; payload: Field[]; stamp: string }
-export interface Brief { id: string; kind: string; label?: string; position: [number, number, number] }
+export interface Event { time: Moment; event: string; entity: string; kind: string; source: string; payload: Field[]; stamp: string; name?: string }
+export interface Brief { id: string; kind: string; name: string; label?: string; position: [number, number, number] }
 
 export interface Entity extends Brief {
   time: Moment;
@@ -125,7 +125,8 @@ export interface Entity extends Brief {
   sees_count: number;
 }
 
-export interface Trace { entity: string; from: Moment; to: Moment; count: number; events: Traced[]; linked?: Brief[] }
+export interface Trace { entity: string; from: Moment; to: Moment; count: number; events: Traced[]; linked?: Brief[]; earlier?: FieldHistory[] }
+export interface FieldHistory { name: string; times_s: number[]; values: number[] }
 export interface Effect { text: string; fields?: Field[]; to?: string }
 export interface Traced extends Event { done: number; did: Effect[]; effects: string[]; log: string[]; state: Field[]; failure?: string }
 export interface Found { entities: Brief[]; count: number }

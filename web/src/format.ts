@@ -88,8 +88,9 @@ export function shortID(id: string): string {
   return id.length > 12 ? `…${id.slice(-6)}` : id;
 }
 
-export function nameOf(entity: Pick<Brief, "id" | "kind" | "label">): string {
-  return entity.label || `${entity.kind} ${shortID(entity.id)}`;
+/** nameOf is the name that the server has given. Until that is known, the kind and id stand in, which find the entity too. */
+export function nameOf(entity: Pick<Brief, "id" | "kind"> & { name?: string }): string {
+  return entity.name ?? `${entity.kind} ${shortID(entity.id)}`;
 }
 
 /** roundDown returns the greatest of 1, 2 or 5 times a power of ten that is not above value. */

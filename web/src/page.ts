@@ -2,6 +2,7 @@ import { type Address, formatAddress, mostSelected, parseAddress } from "./addre
 import type { Federate, Job } from "./answers";
 import { Client, type Refusal, refusal } from "./client";
 import type { Host } from "./host";
+import { type Named, namesIn, selectNamed } from "./names";
 import { Poll } from "./poll";
 import { Run } from "./run";
 import { watchablePace } from "./time/presets";
@@ -27,6 +28,8 @@ export class Page implements Host {
   private writing?: number;
   /** starting is a job of the editor, which plays as soon as it is shown. */
   private starting = "";
+  /** named waits for the run, which alone can tell what the names in the address mean. */
+  private named?: Named;
 
   constructor() {
     this.readAddress(location.hash);
@@ -104,6 +107,7 @@ export class Page implements Host {
 
   private readAddress(hash: string): void {
     const address = parseAddress(hash);
+    this.named = namesIn(hash);
     // "+" is common in tokens, and would be read as a space.
     const token = new URLSearchParams(hash.slice(1).replaceAll("+", "%2B")).get("token");
     if (address.editor === "edit" || address.overview !== undefined) this.closeRun();
@@ -173,7 +177,9 @@ export class Page implements Host {
 
   /** visit hands the time of the address over to the run, so that it is gone to only once. */
   private visit(run: Run): void {
-    void run.visit(this.address);
+    const { named } = this;
+    this.named = undefined;
+    void run.visit(this.address).then(() => named && selectNamed(run, named));
     this.set({ time: "", done: 0 });
   }
 }

@@ -131,9 +131,9 @@ export class Run {
   }
 
   remember(...entities: Brief[]): void {
-    for (const { id, kind, label, position } of entities) {
+    for (const { id, kind, name, position } of entities) {
       this.known.delete(id);
-      this.known.set(id, { id, kind, label, position });
+      this.known.set(id, { id, kind, name, position });
       if (this.known.size > 1000) this.known.delete(this.known.keys().next().value!);
     }
   }

@@ -219,7 +219,7 @@ test("stored runs are chosen, compared and replayed", async (t) => {
   const { page } = view;
   await view.shows("ended", "02:00:00");
   await page.getByRole("checkbox", { name: "Compare with" }).check();
-  await page.getByRole("figure", { name: "Aircraft in the air" }).getByText("airborne (").nth(1).waitFor();
+  await page.getByRole("figure", { name: "Aircraft in the air" }).getByText("Aircraft in the air (").nth(1).waitFor();
   await view.click("Draw the model's pictures");
   await page.waitForFunction(() => document.querySelector('figure img[src^="blob:"]')?.naturalWidth > 0);
   await page.getByTitle("Enlarge").first().click();

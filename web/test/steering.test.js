@@ -58,7 +58,7 @@ test("the map starts without regions, and is saved", async () => {
 
 test("a plot enlarges, zooms, leaves out an unfinished count and is saved", async () => {
   await view.tab("Plots");
-  await view.click("Show flights large");
+  await view.click("Show Flights recorded large");
   const dialog = page.getByRole("dialog");
   await photograph(page, "enlarged", "dialog[open]");
   const { x, y, width } = await dialog.locator(".u-over").boundingBox();

@@ -25,7 +25,7 @@ export class Labels {
   constructor(private readonly run: Run) {
     const get = async (kinds: string, signal: AbortSignal) => {
       const found = await Promise.all((JSON.parse(kinds) as string[]).map((text) => run.get<Found>(query("search", { text }), signal)));
-      return new Map(found.flatMap(({ entities }) => entities.map(({ id, label }) => [id, label] as const)));
+      return new Map(found.flatMap(({ entities }) => entities.map(({ id, name, label }) => [id, label && name] as const)));
     };
     this.feed = new Feed(get, () => run.page.changed(), () => (run.still ? 0 : 3000));
   }

@@ -2,6 +2,7 @@ import type { Breakpoint } from "../answers";
 import { parseSeconds } from "../format";
 import { attributesOf } from "../map/styling";
 import { isText } from "../map/values";
+import { idOf } from "../names";
 import { Entry } from "../parts/controls";
 import { IconButton } from "../parts/Icon";
 import type { Run } from "../run";
@@ -13,7 +14,12 @@ export function Breakpoints({ run }: { run: Run }) {
     e.preventDefault();
     const form = e.currentTarget as HTMLFormElement;
     const filled = [...new FormData(form)].map(([name, value]) => [name, String(value).trim()]).filter(([, value]) => value);
-    if (await add(Object.fromEntries(filled))) form.reset();
+    const breakpoint: Breakpoint = Object.fromEntries(filled);
+    if (breakpoint.entity) {
+      breakpoint.entity = await idOf(run, breakpoint.entity);
+      if (!breakpoint.entity) return;
+    }
+    if (await add(breakpoint)) form.reset();
   };
   const names = [...new Set([...about.series.map((series) => series.name), ...attributesOf(about.kinds)])];
   const example = about.series.find((series) => series.kind === "gauge")?.name ?? about.series[0]?.name ?? about.kinds[0]?.attributes[0] ?? "count";
@@ -38,14 +44,14 @@ export function Breakpoints({ run }: { run: Run }) {
         <Any label="Kind" name="kind" options={about.kinds.map((kind) => kind.name)} />
         <label>
           <span>Entity</span>
-          <input name="entity" list="selected" placeholder="any id" pattern="\s*\d{1,19}\s*" title="The id of an entity" autocomplete="off" />
+          <input name="entity" list="selected" placeholder="any" title="The name or id of an entity" autocomplete="off" />
         </label>
         <label><span>Condition</span><input name="when" list="quantities" placeholder={`e.g. ${example} > 500`} autocomplete="off" /></label>
         <label><span>Log line</span><input name="log" placeholder="part of its text" autocomplete="off" /></label>
         <p class="muted">Every field that you fill in must match. A condition on a series or an attribute matches when it becomes true.</p>
         <button>Add breakpoint</button>
       </form>
-      <datalist id="selected">{run.page.address.selected.map((id) => <option value={id}>{run.known.get(id)?.label}</option>)}</datalist>
+      <datalist id="selected">{run.page.address.selected.map((id) => <option value={id}>{run.known.get(id)?.name}</option>)}</datalist>
       <datalist id="quantities">{names.map((name) => <option value={`${name} ${isText(run, name) ? "=" : ">"} `} />)}</datalist>
 
       <h2>Pause at a time</h2>

@@ -12,6 +12,7 @@ import { IconButton } from "../parts/Icon";
 import type { Run } from "../run";
 import { EntitySteps } from "../why/Traced";
 import { History } from "./History";
+import { Position } from "./Position";
 import { TrackProfile } from "./TrackProfile";
 
 /** EntityCard shows one entity: all of it, or as one of several only what it is about to do. */
@@ -63,13 +64,13 @@ function some(shown: number, count: number): string {
 
 function Next({ run, entity }: { run: Run; entity: Entity }) {
   const { pending, region, node } = entity;
-  if (run.about.recording) return <p class="muted">{entity.kind} {entity.id}</p>;
+  if (run.about.recording) return <p class="muted">{entity.kind}, ID {entity.id}</p>;
   const where = <>{region !== undefined && ` · region ${region}`}{node && ` on ${node}`}</>;
   if (isAgent(run.about, entity.id)) return <p class="muted">an agent of {entity.kind}{where}</p>;
   const why = ({ stamp, time, event }: Entity["pending"][number]) => (run.still ? [run.state.now.text, run.state.done, stamp, entity.id, time.s, event].join() : undefined);
   return (
     <>
-      <p class="muted">{entity.kind} {entity.id}{where}</p>
+      <p class="muted">{entity.kind}, ID {entity.id}{where}</p>
       <Section title="About to do" note={some(pending.length, entity.pending_count)} open>
         {!pending.length && <p class="muted">No event is pending.</p>}
         <ol class="events pending" aria-label="Pending events">{pending.map((event) => <EventItem run={run} event={event} now={entity.time.s} why={why(event)} />)}</ol>
@@ -82,6 +83,7 @@ function Present({ run, entity }: { run: Run; entity: Entity }) {
   const { sees } = entity;
   return (
     <>
+      <Position run={run} entity={entity} />
       {entity.details?.map(({ name, fields }) => <Section key={name} title={name || "State"} open><Fields run={run} fields={fields} /></Section>)}
       {!entity.details && entity.state.length > 0 && <Section title="State" open><Fields run={run} fields={entity.state} /></Section>}
       {entity.motion.length > 0 && <Section title="Motion" open={run.about.recording}><Fields run={run} fields={entity.motion} /></Section>}

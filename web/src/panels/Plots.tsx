@@ -28,7 +28,7 @@ export function Plots({ run }: { run: Run }) {
       {!about.series.length ? <p class="muted">This model declares no series.</p> : (
         <select aria-label="Add a plot" value="" onChange={(e) => toggle(e.currentTarget.value)}>
           <option value="">Add a plot…</option>
-          {names.map((name) => !chosen.includes(name) && <option key={name} value={name}>{name}</option>)}
+          {about.series.map(({ name, title }) => !chosen.includes(name) && <option key={name} value={name}>{title}</option>)}
         </select>
       )}
       {others.map(({ id }) => (
@@ -39,7 +39,7 @@ export function Plots({ run }: { run: Run }) {
       {sources.map((source: Source) => source.problem && <p class="muted">{runName(page.jobs, source.run)}: {source.problem}</p>)}
       {!own.answer && <Pending feed={own} />}
       {own.answer && chosen.toReversed().map((name) => (
-        <PlotView key={name} run={run} plot={{ title: name, series: [name] }} sources={sources} onRemove={() => toggle(name)} />
+        <PlotView key={name} run={run} plot={{ title: about.series[names.indexOf(name)].title, series: [name] }} sources={sources} onRemove={() => toggle(name)} />
       ))}
       {own.answer && about.plots.map((plot) => <PlotView run={run} plot={plot} sources={sources} />)}
       {about.pictures && <ModelPictures run={run} />}
@@ -87,7 +87,7 @@ function PlotView({ run, plot, sources, onRemove }: { run: Run; plot: Plot; sour
     if (!series || !Object.hasOwn(series.values, info.name)) return [];
     const { text, factor } = shown[s];
     const y = (isCount(info) ? rates(series, info.name) : series.values[info.name]).map((v) => (v === null ? null : v * factor));
-    const name = measures.size > 1 && text ? `${info.name}, ${text}` : info.name;
+    const name = measures.size > 1 && text ? `${info.title}, ${text}` : info.title;
     return [{ label: sources.length > 1 ? `${name} (${runName(run.page.jobs, id)})` : name, x: series.times_s, y, series: s, run: r }];
   })), [...sources.map((source) => source.series), [...measures].join()]);
   const end = Math.max(run.length, ...lines.map((line) => line.x.at(-1) ?? 0));

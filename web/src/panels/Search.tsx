@@ -6,13 +6,13 @@ import { formatNumber, nameOf } from "../format";
 import { Pending } from "../parts/controls";
 import type { Run } from "../run";
 
-/** best puts exact matches first, and then labels that begin with the text. */
+/** best puts exact matches first, and then names that begin with the text. */
 function best(entities: Brief[], text: string): Brief[] {
-  const rank = ({ id, label = "" }: Brief) => (id === text || label.toLowerCase() === text ? 0 : label.toLowerCase().startsWith(text) ? 1 : 2);
+  const rank = ({ id, name }: Brief) => (id === text || name.toLowerCase() === text ? 0 : name.toLowerCase().startsWith(text) ? 1 : 2);
   return entities.toSorted((a, b) => rank(a) - rank(b) || nameOf(a).localeCompare(nameOf(b), "en", { numeric: true }));
 }
 
-/** Search finds entities by id, label or kind. Shift adds one to the selection. */
+/** Search finds entities by name, id or kind. Shift adds one to the selection. */
 export function Search({ run }: { run: Run }) {
   const [text, setText] = useState("");
   const [open, setOpen] = useState(false);
@@ -43,7 +43,7 @@ export function Search({ run }: { run: Run }) {
   };
   return (
     <div class="search">
-      <input id="search" type="text" role="combobox" aria-label="Search" placeholder="Search by id or label" autocomplete="off" value={text}
+      <input id="search" type="text" role="combobox" aria-label="Search" placeholder="Search by name or id" autocomplete="off" value={text}
         aria-expanded={asking} aria-controls="found" aria-activedescendant={entities[active] && `found-${active}`}
         onInput={(e) => (setText(e.currentTarget.value), setActive(0), setEntered(undefined))} onKeyDown={onKey}
         onFocus={(e) => (setOpen(true), e.currentTarget.select())} onBlur={() => setOpen(false)} />
@@ -57,7 +57,7 @@ export function Search({ run }: { run: Run }) {
             ))}
           </ul>
           {!found && <Pending feed={feed} text="Searching…" />}
-          {found?.count === 0 && <p class="muted">No entity has that id, label or kind at this time. The Events tab also finds removed ones.</p>}
+          {found?.count === 0 && <p class="muted">No entity has that name, id or kind at this time. The Events tab also finds removed ones.</p>}
           {found && found.count > entities.length && <p class="muted">and {formatNumber(found.count - entities.length)} more</p>}
         </div>
       )}

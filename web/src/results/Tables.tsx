@@ -92,7 +92,7 @@ export function ResultTable({ first, second }: Pair): JSX.Element {
           onInput={(e) => setFilter(e.currentTarget.value)}
         />
       )}
-      <table aria-label="Results">
+      <table aria-label="Results" class={second.id ? "compared" : undefined}>
         <thead>
           <tr>
             <th>Result</th>

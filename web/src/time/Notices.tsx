@@ -44,7 +44,7 @@ function Stop({ run }: { run: Run }) {
   return (
     <div class="notice" role="status" aria-label="Last event">
       {!!hit && <div><b>Breakpoint {hit}</b> {breakpoints.find(({ id }) => id === hit)?.text}</div>}
-      {last && <div>After <b>{last.event}</b> at {last.kind} <EntityLink run={run} id={last.entity} /> · <Why run={run} why={`${last.time.text},${run.state.done}`} /></div>}
+      {last && <div>After <b>{last.event}</b> at <EntityLink run={run} id={last.entity}>{last.name}</EntityLink> · <Why run={run} why={`${last.time.text},${run.state.done}`} /></div>}
       {last && <Payload run={run} fields={last.payload} />}
     </div>
   );

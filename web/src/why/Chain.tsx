@@ -7,7 +7,7 @@ import { EntityLink, Payload } from "../parts/fields";
 import type { Run } from "../run";
 import type { Causes, Occurrence } from "./answers";
 import { inquire, placeOf } from "./inquiry";
-import { Deeds, Link, Log, ownerOf, Replayed, useFolded, When } from "./parts";
+import { Deeds, Link, Log, Replayed, useFolded, When } from "./parts";
 import { Sequence } from "./Sequence";
 
 const roots: Record<Causes["root"], string> = {
@@ -82,7 +82,7 @@ function Links({
                 <span class="grow">
                   <b>{event.event}</b> at{" "}
                   <EntityLink run={run} id={event.entity}>
-                    {ownerOf(event)}
+                    {event.name}
                   </EntityLink>
                 </span>
                 <When run={run} event={event} />

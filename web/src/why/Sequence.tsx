@@ -3,11 +3,13 @@ import { formatField, nameOf } from "../format";
 import type { Run } from "../run";
 import type { Occurrence } from "./answers";
 import { inquire } from "./inquiry";
-import { ownerOf, useFolded } from "./parts";
+import { useFolded } from "./parts";
 
 const rowHeight = 30;
 /** Entities that were not chosen get a column while there are fewer than this. The rest share one. */
 const fewColumns = 4;
+/** panelWidth is the room for the chart, which scrolls only if its names need more. */
+const panelWidth = 396;
 
 /** Sequence draws entities as columns and events as rows, with an arrow from each cause to its event. */
 export function Sequence({
@@ -29,11 +31,12 @@ export function Sequence({
       : involved.slice(0, Math.max(chosen.length, fewColumns - 1));
   const name = (id: string): string => {
     const own = events.findLast(({ entity }) => entity === id);
-    return own ? ownerOf(own) : nameOf(run.known.get(id) ?? { id, kind: "entity" });
+    return own?.name ?? nameOf(run.known.get(id) ?? { id, kind: "entity" });
   };
   const heads = columns.length < involved.length ? [...columns, "others"] : columns;
-  const margin = 8 + 7 * Math.max(4, ...events.map((event) => run.time(event.time.s).length));
-  const width = Math.max(72, (396 - margin) / heads.length);
+  const margin = 8 + widest(events.flatMap((event) => linesOf(run.time(event.time.s))));
+  const room = Math.max(panelWidth - margin, widest(events.map(({ event }) => event)));
+  const width = Math.max(72, 4 + widest(columns.map(name).flatMap(wordsOf)), room / heads.length);
   const x = (id: string): number =>
     margin + width * ((columns.includes(id) ? columns.indexOf(id) : columns.length) + 0.5);
   const y = (row: number): number => rowHeight * (row + 0.75);
@@ -59,9 +62,7 @@ export function Sequence({
           id === "others" ? (
             <b key={id}>others</b>
           ) : (
-            <b key={id} title={name(id)}>
-              {name(id)}
-            </b>
+            <b key={id}>{wordsOf(name(id)).flatMap((word) => [word, <wbr key={word} />])}</b>
           ),
         )}
       </div>
@@ -108,11 +109,11 @@ export function Sequence({
           >
             {unfold ?? (
               <>
-                <span class="muted">{run.time(event.time.s)}</span>
+                <span class="muted">{linesOf(run.time(event.time.s)).join("\n")}</span>
                 <button
                   type="button"
                   class="link named"
-                  style={{ left: `${x(event.entity)}px`, maxWidth: `${width + 12}px` }}
+                  style={centred(x(event.entity), margin, size.width)}
                   title={summary(event)}
                   onClick={() => inquire(run, { why: key })}
                 >
@@ -127,9 +128,32 @@ export function Sequence({
   );
 }
 
+/** widest estimates the width of the longest text in pixels. */
+function widest(texts: string[]): number {
+  return 8 * Math.max(0, ...texts.map((text) => text.trim().length));
+}
+
+/** wordsOf splits a name where a line may end. */
+function wordsOf(name: string): string[] {
+  return name.split(/(?<=[ _])/);
+}
+
+/** linesOf puts a date, day or iteration above the time of day. */
+function linesOf(time: string): string[] {
+  return time.split(/ (?=\d+:)/);
+}
+
+/** centred places a text over x, but moves it as far as needed to stay between two edges. */
+function centred(x: number, left: number, right: number): Record<string, string> {
+  return {
+    left: `${x}px`,
+    transform: `translateX(clamp(${left - x}px, -50%, ${right - x}px - 100%))`,
+  };
+}
+
 function summary(event: Occurrence): string {
   const fields = event.payload.map((field) => `${field.name} ${formatField(field)}`);
-  return [`${event.event} at ${ownerOf(event)}`, ...fields, ...event.log, "Click to see why."].join(
+  return [`${event.event} at ${event.name}`, ...fields, ...event.log, "Click to see why."].join(
     "\n",
   );
 }

@@ -7,7 +7,7 @@ import { EntityLink, Payload, Why } from "../parts/fields";
 import type { Run } from "../run";
 import type { Events, Occurrence } from "./answers";
 import { inquire } from "./inquiry";
-import { Log, ownerOf, Replayed, Since, useFolded, When } from "./parts";
+import { Log, Replayed, Since, useFolded, When } from "./parts";
 
 /** Table lists the events that match some filters, newest first. */
 export function Table({ run }: { run: Run }): JSX.Element {
@@ -127,7 +127,7 @@ function Rows({ run, events }: { run: Run; events: Occurrence[] }): JSX.Element 
               </td>
               <td class="owner">
                 <EntityLink run={run} id={event.entity}>
-                  {ownerOf(event)}
+                  {event.name}
                 </EntityLink>
               </td>
               <td class="what">

@@ -3,7 +3,7 @@ import type { Brief, Effect, Event, Field, Moment } from "../answers";
 
 export interface Occurrence extends Event {
   done: number;
-  label?: string;
+  name: string;
   cause?: number;
   log: string[];
   did: Effect[];
@@ -32,7 +32,7 @@ export interface Lanes {
 export interface EntityLanes {
   id: string;
   kind: string;
-  label?: string;
+  name: string;
   until: Moment;
   lanes: Lane[];
   more: boolean;

@@ -3,7 +3,6 @@ import type { ComponentChildren, JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import type { Brief, Moment } from "../answers";
 import { useFeed } from "../feed";
-import { nameOf } from "../format";
 import { Pending } from "../parts/controls";
 import { EntityLink, Payload, Value } from "../parts/fields";
 import type { Run } from "../run";
@@ -76,10 +75,6 @@ export function Since({
       )}
     </p>
   );
-}
-
-export function ownerOf(event: Occurrence): string {
-  return nameOf({ id: event.entity, kind: event.kind, label: event.label });
 }
 
 /** When moves the view to just after an event. */
