@@ -12,9 +12,6 @@ import (
 // Gauge reads an attribute of an entity. It returns NaN if the entity has no such attribute.
 type Gauge func(r *region, slot uint32, t sim.Time) float64
 
-// ReadAt is Read for a time since which the state of the entity has not changed.
-func (e *Handled) ReadAt(g Gauge, t sim.Time) float64 { return g(e.r, e.r.slot, t) }
-
 // coordinates names the axes of a space.
 func coordinates(s sim.Space) []string {
 	switch s.Kind {

@@ -92,6 +92,41 @@ func (s *Slot) hasAttributes(names []string) bool {
 
 // add adds a value, or the numbers that it consists of. They are NaN unless the state has them.
 func (l *attributeList) add(name string, e *script.Expr, has func(*core) bool) {
+	first := len(l.list)
+	l.addValues(name, e, has)
+	if !e.Drifts {
+		return
+	}
+	search := script.Crossing(e)
+	for i := first; i < len(l.list); i++ {
+		l.list[i].Drifts = true
+		if search != nil {
+			l.list[i].Crossing = l.template.crossing(search, has)
+		}
+	}
+}
+
+// crossing returns the sim.Computed.Crossing that runs a search outside the platform's events.
+func (t *template) crossing(
+	search func(*script.Frame, float64) (sim.Time, bool), has func(*core) bool,
+) func(sim.EntityID, *core, sim.Time, float64) (sim.Time, bool) {
+	return func(id sim.EntityID, state *core, now sim.Time, level float64) (at sim.Time, reaches bool) {
+		if !has(state) {
+			return sim.Never, false
+		}
+		t.look(id, state, now, func(p *Platform) { at, reaches = search(&p.frame, level) })
+		return at, reaches
+	}
+}
+
+// ownCrossing returns the sim.Computed.Crossing of a coordinate of the platform's own position.
+func (w *World) ownCrossing(axis int) func(sim.EntityID, *core, sim.Time, float64) (sim.Time, bool) {
+	return func(_ sim.EntityID, state *core, now sim.Time, level float64) (sim.Time, bool) {
+		return w.space.NextLevel(state.Motion, axis, level, now)
+	}
+}
+
+func (l *attributeList) addValues(name string, e *script.Expr, has func(*core) bool) {
 	w := l.template.world
 	if isText(e.Type) && name != sideName {
 		l.addText(name, e, has)
@@ -119,6 +154,9 @@ func (l *attributeList) add(name string, e *script.Expr, has func(*core) bool) {
 				v := e.Vec(f)
 				return [...]float64{v.X, v.Y, v.Z}[axis]
 			})
+			if l.template.compiler.ownPositions[e] {
+				l.list[len(l.list)-1].Crossing = w.ownCrossing(axis)
+			}
 		}
 	case e.Type.Kind == script.Record:
 		l.withhold(name, "it is a record: read its fields, as "+name+".FIELD")

@@ -130,7 +130,7 @@ func (s *Slot) addMember(m *Member) *Member {
 // that of a float64. The live view and participants call get too, without a Context.
 //
 // If the value changes between events, say so with Linear, Steps or Drifts, and take the time from
-// Platform.Now.
+// Platform.Now. Breakpoints call the functions of Linear and Steps without a Context too.
 func Attribute[T any](s *Slot, name, unit, doc string, get func(p *Platform) T) *Member {
 	read := func(*script.Call) *script.Expr {
 		return computed(s, unit, func(f *script.Frame) T { return get(platformOf(f)) })

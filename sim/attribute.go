@@ -4,6 +4,8 @@ import (
 	"math"
 	"strings"
 	"unsafe"
+
+	"github.com/simnode/simnode/internal/base/declared"
 )
 
 // Computed is an attribute that is computed from the state of an entity and the time.
@@ -22,6 +24,23 @@ type Computed[S any] struct {
 	// Text, in place of Read, makes the attribute a text, which only the live view offers. It
 	// returns one of the texts of Builder.DefineTexts, or false if the entity has no value.
 	Text func(id EntityID, s *S, now Time) (string, bool)
+	// Drifts says that the value changes between the entity's events. A breakpoint can then wait for
+	// a condition on it only if it has Crossing.
+	Drifts bool
+	// Crossing returns the next time after now at which the value may come to a level, pass it or
+	// leave it, unless the state changes. That may be Never. reaches is false if the value may jump
+	// over the level then. Crossing is called like Read.
+	Crossing func(id EntityID, s *S, now Time, level float64) (at Time, reaches bool)
+}
+
+func (a Computed[S]) drift() declared.Drift[EntityID, Time] {
+	drift := declared.Drift[EntityID, Time]{Drifts: a.Drifts}
+	if search := a.Crossing; search != nil {
+		drift.Crossing = func(id EntityID, state unsafe.Pointer, now Time, level float64) (Time, bool) {
+			return search(id, (*S)(state), now, level)
+		}
+	}
+	return drift
 }
 
 type computed struct {
@@ -30,6 +49,7 @@ type computed struct {
 	read                 func(id EntityID, state unsafe.Pointer, now Time) float64
 	// textName is the name of the text attribute whose index this attribute is, or empty.
 	textName string
+	drift    declared.Drift[EntityID, Time]
 }
 
 // DefineAttributes gives a kind these attributes instead of the fields of its state and what it
@@ -47,6 +67,7 @@ func DefineAttributes[S any](k Kind[S], list ...Computed[S]) {
 		if a.Name == "" || (read == nil) == (a.Withheld == "") {
 			k.b.faultf("attribute %q of kind %s needs a name, and either Read or Withheld", a.Name, info.Name)
 		}
+		c.drift = a.drift()
 		if read != nil {
 			c.read = func(id EntityID, state unsafe.Pointer, now Time) float64 { return read(id, (*S)(state), now) }
 		}
@@ -73,6 +94,17 @@ func (k *KindInfo) Reader(name string) func(id EntityID, state unsafe.Pointer, n
 		}
 	}
 	return nil
+}
+
+// Drift returns how an attribute of DefineAttributes changes between events, by its exact name. It
+// is for engines.
+func (k *KindInfo) Drift(name string) declared.Drift[EntityID, Time] {
+	for _, c := range k.Style.computed {
+		if c.name == name && c.read != nil {
+			return c.drift
+		}
+	}
+	return declared.Drift[EntityID, Time]{}
 }
 
 // Withheld returns the reasons of DefineAttributes, by names in lower case. It is for engines.

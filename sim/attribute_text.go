@@ -57,5 +57,5 @@ func textIndexOf[S any](k Kind[S], a Computed[S]) computed {
 		}
 		return float64(index)
 	}
-	return computed{name: TextIndex(a.Name), textName: a.Name, unlisted: true, read: read}
+	return computed{name: TextIndex(a.Name), textName: a.Name, unlisted: true, read: read, drift: a.drift()}
 }

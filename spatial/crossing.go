@@ -53,6 +53,35 @@ func (s *Space) NextLeave(m sim.Motion, b sim.Box, from sim.Time) sim.Time {
 	return t
 }
 
+// NextLevel returns the first tick after from at which the coordinate of m on an axis (0, 1 or 2)
+// comes to a level, passes it or leaves it, or Never. reaches is false if the coordinate jumps over
+// the level then, at the seam of a torus or of the earth.
+func (s *Space) NextLevel(m sim.Motion, axis int, level float64, from sim.Time) (t sim.Time, reaches bool) {
+	a := &s.axes[axis]
+	coordinate := func(t sim.Time) float64 { return at(s.Position(m, t), axis) }
+	inf := math.Inf(1)
+	low, high := -inf, inf
+	if a.periodic {
+		low, high = a.lo, a.hi
+	}
+	switch x := coordinate(from); {
+	case x < level:
+		high = min(high, level)
+	case x > level:
+		low = max(low, math.Nextafter(level, inf))
+	default:
+		low, high = level, math.Nextafter(level, inf)
+	}
+	sameSide := sim.Box{Min: sim.Vec{X: -inf, Y: -inf, Z: -inf}, Max: sim.Vec{X: inf, Y: inf, Z: inf}}
+	set(&sameSide.Min, axis, low)
+	set(&sameSide.Max, axis, high)
+	t = max(s.NextLeave(m, sameSide, from), from.Add(1))
+	if t == sim.Never {
+		return t, false
+	}
+	return t, !a.periodic || math.Abs(coordinate(t)-coordinate(t-1)) < a.period/2
+}
+
 // crosser looks for the times at which one motion enters or leaves one box.
 type crosser struct {
 	s     *Space

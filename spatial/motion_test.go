@@ -1,6 +1,7 @@
 package spatial
 
 import (
+	"cmp"
 	"math"
 	"testing"
 
@@ -148,6 +149,27 @@ func TestCrossingsAgreeWithSampling(t *testing.T) {
 					}
 					w.t.Fatalf("%v, %v from %v: state %v found at %v, sampled at %v", m, b, from, want, found, u)
 				}
+			}
+		}
+	})
+}
+
+// The coordinate changes its side of the level at the tick found, and at no sampled tick earlier.
+func TestNextLevelAgreesWithSampling(t *testing.T) {
+	inEverySpace(t, func(w world) {
+		m, axis := w.motion(0), rapid.IntRange(0, w.s.spec.Dims-1).Draw(w.t, "axis")
+		coordinate := func(t sim.Time) float64 { return at(w.s.Position(m, t), axis) }
+		level := coordinate(sim.Time(rapid.Int64Range(0, 1e10).Draw(w.t, "level at")))
+		level += rapid.SampledFrom([]float64{0, 0, 0.5, -1000}).Draw(w.t, "offset")
+		side := func(t sim.Time) int { return cmp.Compare(coordinate(t), level) }
+		found, _ := w.s.NextLevel(m, axis, level, 0)
+		if found != sim.Never && side(found) == side(0) && !w.s.axes[axis].periodic {
+			w.t.Fatalf("%v on axis %d is still on its side of %v at %v", m, axis, level, found)
+		}
+		for i := range 100 {
+			u := min(found-1, 4e10) / 99 * sim.Time(i)
+			if side(u) != side(0) && math.Abs(coordinate(u)-level) > 1e-6 && math.Abs(coordinate(0)-level) > 1e-6 {
+				w.t.Fatalf("%v on axis %d passes %v by %v, but the search finds %v", m, axis, level, u, found)
 			}
 		}
 	})

@@ -174,6 +174,8 @@ type State struct {
 	Waiting string `json:"waiting,omitempty"`
 	// Last is the event after which a step or a breakpoint paused the view.
 	Last *Event `json:"last,omitempty"`
+	// Crossed is the entity whose value has met the condition of a breakpoint between events.
+	Crossed *Brief `json:"crossed,omitempty"`
 	// Hit is the ID of the breakpoint that paused the view.
 	Hit         int          `json:"hit,omitempty"`
 	Breakpoints []Breakpoint `json:"breakpoints"`
@@ -218,7 +220,7 @@ type Breakpoint struct {
 	Kind   string       `json:"kind,omitempty"`
 	Event  string       `json:"event,omitempty"`
 	// When is a condition such as "airborne > 500" on a series or an attribute. It matches when it
-	// becomes true.
+	// becomes true, which without Event and Log may be between events.
 	When string `json:"when,omitempty"`
 	// Log matches if the handler logs a line that contains this text, in any case.
 	Log string `json:"log,omitempty"`
@@ -293,6 +295,8 @@ type Trace struct {
 	Events []Traced `json:"events"`
 	// Linked answers linked=1 with the entities that the events refer to, as far as they exist.
 	Linked []Brief `json:"linked,omitempty"`
+	// Curves answers curves=1 with the fields that have changed between Events, or since the last.
+	Curves []Curve `json:"curves,omitempty"`
 }
 
 // Traced is a handled event with its effects.

@@ -22,6 +22,9 @@ type breakpoint struct {
 	// event is the index of the event to match, or negative to match any.
 	event int
 	when  *condition
+	// searches holds, by kind, the search for the crossings of the condition, or nil. It is nil as a
+	// whole if only an event can match.
+	searches []node.Crossing
 	// log is Log in lower case.
 	log string
 }
@@ -38,8 +41,9 @@ func nextTime(list []*breakpoint, now sim.Time) (next *breakpoint) {
 	return next
 }
 
-// changeBreakpoints executes break and unbreak. The caller holds v.mu.
-func (v *Viewer) changeBreakpoints(c Command, d *description) error {
+// changeBreakpoints executes break and unbreak. ofEntity holds the kinds that the entity of a new
+// breakpoint may have. The caller holds v.mu.
+func (v *Viewer) changeBreakpoints(c Command, d *description, ofEntity sim.KindSet) error {
 	if c.Action == "unbreak" {
 		n := len(v.breakpoints)
 		v.breakpoints = slices.DeleteFunc(v.breakpoints, func(b *breakpoint) bool { return c.ID == 0 || b.ID == c.ID })
@@ -51,7 +55,7 @@ func (v *Viewer) changeBreakpoints(c Command, d *description) error {
 	if len(v.breakpoints) == maxBreakpoints {
 		return errorf(Refused, "there are already %d breakpoints: remove some", maxBreakpoints)
 	}
-	b, err := d.breakpoint(c.Breakpoint)
+	b, err := d.breakpoint(c.Breakpoint, ofEntity)
 	if err != nil {
 		return err
 	}
@@ -63,7 +67,7 @@ func (v *Viewer) changeBreakpoints(c Command, d *description) error {
 	return nil
 }
 
-func (d *description) breakpoint(asked *Breakpoint) (b *breakpoint, err error) {
+func (d *description) breakpoint(asked *Breakpoint, ofEntity sim.KindSet) (b *breakpoint, err error) {
 	if asked == nil || (asked.Time+asked.Kind+asked.Event+asked.When+asked.Log == "" && asked.Entity == 0) {
 		return nil, errorf(Invalid, "a breakpoint needs a time, an entity, a kind, an event, a condition or a log text")
 	}
@@ -72,7 +76,9 @@ func (d *description) breakpoint(asked *Breakpoint) (b *breakpoint, err error) {
 		if b.Kind+b.Event+b.When+b.Log != "" || b.Entity != 0 {
 			return nil, errorf(Invalid, "a time breakpoint cannot have other criteria: add two breakpoints, or go to the time first")
 		}
-		b.time, err = d.timeOf(b.Time)
+		if b.time, err = d.timeOf(b.Time); err == nil && b.time == 0 {
+			return nil, neverHit("nothing comes before the time 0s", "go to the start instead")
+		}
 		b.Time, b.Text = b.time.String(), "at "+b.time.String()
 		return b, err
 	}
@@ -90,17 +96,18 @@ func (d *description) breakpoint(asked *Breakpoint) (b *breakpoint, err error) {
 		}
 		words = append(words, "kind "+b.Kind)
 	}
-	if b.event >= 0 && b.Kind != "" && !d.handles(b.kinds, b.event) {
-		return nil, errorf(Invalid, "%s has no handler for event %s, so this breakpoint would never be hit", clip(b.Kind), b.Event)
-	}
 	if b.Entity != 0 {
 		if !d.mayExist(b.Entity) {
 			return nil, d.noEntity(b.Entity)
 		}
 		words = append(words, fmt.Sprintf("entity %d", b.Entity))
 	}
+	subject, err := d.narrowKinds(b, ofEntity)
+	if err != nil {
+		return nil, err
+	}
 	if b.When != "" {
-		if b.when, err = d.condition(b.When, b.kinds, true); err != nil {
+		if err = d.setCondition(b, subject); err != nil {
 			return nil, err
 		}
 		words = append(words, "when "+strings.TrimSpace(b.When))
@@ -113,16 +120,6 @@ func (d *description) breakpoint(asked *Breakpoint) (b *breakpoint, err error) {
 	}
 	b.Text = strings.Join(words, ", ")
 	return b, nil
-}
-
-// handles reports whether any of the kinds handles an event.
-func (d *description) handles(kinds sim.KindSet, event int) bool {
-	for i, k := range d.prog.Kinds {
-		if kinds&(1<<i) != 0 && ((event == sim.StartEvent && k.Start != nil) || (event < len(k.Handlers) && k.Handlers[event] != nil)) {
-			return true
-		}
-	}
-	return false
 }
 
 // watcher stops a replay at breakpoints.
@@ -138,7 +135,11 @@ type watcher struct {
 	// levels receives observations as soon as they are made, whereas the replay's recorder waits
 	// until all events of their time have run. It is nil if no condition is on a series.
 	levels *record.Recorder
-	// hit is the ID of the breakpoint that matched event.
+	// crossings tells when the replay must pause between events, and until is the time to which it
+	// is running.
+	crossings *crossings
+	until     sim.Time
+	// hit is the ID of the breakpoint that matched event, or 0.
 	hit   int
 	event node.Event
 }
@@ -146,6 +147,9 @@ type watcher struct {
 func newWatcher(r *replay, all []*breakpoint) (w *watcher, err error) {
 	w = &watcher{breakpoints: slices.DeleteFunc(slices.Clone(all), func(b *breakpoint) bool { return !b.watches() })}
 	w.held, w.listener = make([]bool, len(w.breakpoints)), r.listener
+	if w.crossings, err = newCrossings(r, all); err != nil {
+		return nil, err
+	}
 	if slices.ContainsFunc(all, func(b *breakpoint) bool { return b.when != nil && b.when.attribute != nil }) {
 		w.tested = map[sim.EntityID]sim.Time{}
 		w.from, _ = r.Now()
@@ -163,11 +167,16 @@ func (b *breakpoint) concerns(e *node.Handled) bool {
 	return (b.Entity == 0 || b.Entity == e.Entity) && b.kinds&(1<<e.Kind) != 0 && (b.event < 0 || b.event == int(e.Message.Event()))
 }
 
+// awaits reports whether the breakpoint can be hit between the events of an entity.
+func (b *breakpoint) awaits(id sim.EntityID, kind uint16) bool {
+	return (b.Entity == 0 || b.Entity == id) && b.searches != nil && b.searches[kind] != nil
+}
+
 func (w *watcher) holds(c *condition, e *node.Handled, t sim.Time) bool {
 	if c.attribute == nil {
 		return c.holds(w.levels.Level(c.series))
 	}
-	return c.attribute[e.Kind] != nil && c.holds(e.ReadAt(c.attribute[e.Kind], t))
+	return c.attribute[e.Kind] != nil && c.holds(e.Subject().Read(c.attribute[e.Kind], t))
 }
 
 // Before implements node.Watcher. A condition on an attribute is false before its entity starts.
@@ -178,13 +187,19 @@ func (w *watcher) Before(e *node.Handled) {
 	}
 	w.listener.On = slices.ContainsFunc(w.breakpoints, func(b *breakpoint) bool { return b.log != "" && b.concerns(e) })
 	for i, b := range w.breakpoints {
-		if b.when != nil && b.concerns(e) {
-			w.held[i] = (b.when.attribute == nil || e.Message.Event() != sim.StartEvent) && w.holds(b.when, e, last)
+		if b.when == nil || !b.concerns(e) {
+			continue
 		}
+		since := last
+		if b.awaits(e.Entity, e.Kind) { // the crossings have covered the time since the last event
+			since = e.Message.Time
+		}
+		w.held[i] = (b.when.attribute == nil || e.Message.Event() != sim.StartEvent) && w.holds(b.when, e, since)
 	}
 }
 
-// After implements node.Watcher.
+// After implements node.Watcher. It also stops the replay, without a hit, if that would otherwise
+// run past a crossing that the event has brought about.
 func (w *watcher) After(e *node.Handled) bool {
 	if w.levels != nil && len(e.Observations) > 0 {
 		_ = w.levels.Observe(e.Observations) // the replay's own recorder reports any error
@@ -199,5 +214,9 @@ func (w *watcher) After(e *node.Handled) bool {
 			return true
 		}
 	}
-	return false
+	if e.Removed() {
+		w.crossings.forget(e.Entity)
+		return false
+	}
+	return w.crossings.renew(e.Subject(), e.Message.Time) < w.until
 }

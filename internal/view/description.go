@@ -24,6 +24,8 @@ type description struct {
 	prog *sim.Program
 	// entities is the number of entities in the scenario.
 	entities int
+	// kindRuns holds their kinds, in the order of IDs.
+	kindRuns []kindRun
 	// population also counts the agents at the start, and bytes is what all take in a replay.
 	population int
 	bytes      uint64
@@ -47,6 +49,7 @@ func describe(source *Source) (*description, error) {
 	}
 	d := &description{prog: p, entities: len(p.EntityKind), bytes: footprint.InMemory(p)}
 	d.population = footprint.Population(p)
+	d.kindRuns = kindRuns(p.EntityKind)
 	var starts []sim.Vec
 	if len(p.Networks) > 0 {
 		starts = p.EntityPos

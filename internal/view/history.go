@@ -205,6 +205,9 @@ func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trac
 		if q.Get("linked") == "1" {
 			t.Linked = v.briefs(ctx, d, ids)
 		}
+		if q.Get("curves") == "1" {
+			t.Curves = tracer.curves(now)
+		}
 		if fatal {
 			t.Events[len(t.Events)-1].Failure = failure.Reason
 		}
@@ -221,6 +224,8 @@ type tracer struct {
 	replay *replay
 	// stamp is that of the event being handled.
 	stamp node.Stamp
+	// removed is set once the entity is gone.
+	removed bool
 }
 
 type tracedAccount struct {
@@ -234,6 +239,7 @@ func (t *tracer) Before(e *node.Handled) { t.stamp = node.StampOf(e.Message) }
 func (t *tracer) After(e *node.Handled) bool {
 	if e.Entity == t.entity && e.Message.Time >= t.from {
 		t.add(e.Observations[len(e.Observations)-1])
+		t.removed = e.Removed()
 	}
 	return false
 }

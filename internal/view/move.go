@@ -257,6 +257,7 @@ func (v *Viewer) play(ctx context.Context) error {
 	v.locked(func() {
 		breakpoints = slices.Clone(v.breakpoints)
 		v.last = nil
+		v.crossed = nil
 		v.hit = 0
 	})
 	if left, err := v.letRunContinue(ctx, breakpoints); left || err != nil {
@@ -330,6 +331,17 @@ func (p *player) runSlice(ctx context.Context) (done bool, err error) {
 		return true, cmp.Or(p.follow(ctx), verify(r, st))
 	}
 	goal := p.goal(at.time, st)
+	if p.watcher != nil {
+		hit, entity, err := p.watcher.crossings.test(r)
+		if err != nil {
+			return true, err
+		} else if hit != 0 {
+			p.locked(func() { p.crossed = &entity })
+			return true, p.stopAt(ctx, hit, nil)
+		}
+		goal = min(goal, p.watcher.crossings.earliest())
+		p.watcher.until = goal
+	}
 	if r == nil {
 		return false, cmp.Or(unlessGone(p.source.Run.Hold(ctx, goal)), wait.Sleep(ctx, tick))
 	}
@@ -347,9 +359,9 @@ func (p *player) runSlice(ctx context.Context) (done bool, err error) {
 	if p.watcher != nil {
 		w = p.watcher
 	}
-	if hit, err := p.library.advance(r, goal, w); err != nil {
+	if stopped, err := p.library.advance(r, goal, w); err != nil {
 		return true, cmp.Or(p.fail(ctx, st), err)
-	} else if hit {
+	} else if stopped && p.watcher.hit != 0 {
 		return true, p.stopAt(ctx, p.watcher.hit, &p.watcher.event)
 	}
 	return false, p.lead(ctx, r, st)

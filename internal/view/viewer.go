@@ -67,6 +67,8 @@ type Viewer struct {
 	last        *node.Event
 	hit         int
 	problem     string
+	// crossed is the entity whose value has met the condition of hit between events, or nil.
+	crossed *node.Brief
 }
 
 // order is a command that executes asynchronously.
@@ -213,6 +215,9 @@ func (v *Viewer) State(ctx context.Context) (*State, error) {
 	if v.last != nil {
 		s.Last = new(d.event(v.last))
 	}
+	if v.hit != 0 && v.crossed != nil {
+		s.Crossed = new(d.brief(*v.crossed))
+	}
 	v.mu.Unlock()
 	at, st, err := v.where(ctx)
 	if err != nil {
@@ -229,8 +234,9 @@ func (v *Viewer) State(ctx context.Context) (*State, error) {
 	if s.Phase == "" {
 		s.Phase = v.idlePhase(at.time, st, d)
 	}
-	if s.Phase == Running && s.Last != nil { // another client has continued the run
+	if s.Phase == Running && (s.Last != nil || s.Crossed != nil) { // another client has continued the run
 		s.Last, s.Hit = nil, 0
+		s.Crossed = nil
 	}
 	v.locked(func() {
 		if s.Live {
@@ -278,10 +284,14 @@ func (v *Viewer) Control(ctx context.Context, c Command) (*State, error) {
 	if err != nil {
 		return nil, err
 	}
+	ofEntity := sim.AnyKind
+	if c.Breakpoint != nil {
+		ofEntity = v.kindsOfEntity(ctx, d, c.Breakpoint.Entity)
+	}
 	if c.Action == "pace" {
 		err = v.setPace(ctx, c.Pace, st)
 	} else {
-		v.locked(func() { err = v.command(c, d, st) })
+		v.locked(func() { err = v.command(c, d, st, ofEntity) })
 	}
 	if err != nil {
 		return nil, err
@@ -290,7 +300,7 @@ func (v *Viewer) Control(ctx context.Context, c Command) (*State, error) {
 }
 
 // command implements Control. The caller holds v.mu.
-func (v *Viewer) command(c Command, d *description, st Status) error {
+func (v *Viewer) command(c Command, d *description, st Status, ofEntity sim.KindSet) error {
 	switch c.Action {
 	case "pause":
 		return v.enqueue(order{do: v.pause}, true)
@@ -312,7 +322,7 @@ func (v *Viewer) command(c Command, d *description, st Status) error {
 		if v.source.recording != nil {
 			return needsModel()
 		}
-		if err := v.changeBreakpoints(c, d); err != nil {
+		if err := v.changeBreakpoints(c, d, ofEntity); err != nil {
 			return err
 		}
 		plays := (v.current != nil && v.current.plays && len(v.orders) == 0) || slices.ContainsFunc(v.orders, func(o order) bool { return o.plays })

@@ -92,6 +92,7 @@ export interface State {
   behind_s: number;
   waiting?: string;
   last?: Event;
+  crossed?: Brief;
   hit?: number;
   breakpoints: Breakpoint[];
   problem?: string;
@@ -125,7 +126,8 @@ export interface Entity extends Brief {
   sees_count: number;
 }
 
-export interface Trace { entity: string; from: Moment; to: Moment; count: number; events: Traced[]; linked?: Brief[] }
+export interface Trace { entity: string; from: Moment; to: Moment; count: number; events: Traced[]; linked?: Brief[]; curves?: Curve[] }
+export interface Curve { name: string; times_s: number[]; values: number[] }
 export interface Effect { text: string; fields?: Field[]; to?: string }
 export interface Traced extends Event { done: number; did: Effect[]; effects: string[]; log: string[]; state: Field[]; failure?: string }
 export interface Found { entities: Brief[]; count: number }

@@ -258,7 +258,8 @@ export class Run {
     if (this.stretch.possible && hasMoved) this.stretchPoll.hurry();
     if (this.still) for (const resolve of this.waiters.splice(0)) resolve();
     // An address has its own selection.
-    if (this.still && state.last && version !== this.version && !this.visiting) this.selectEvent(state.last.entity);
+    const cause = state.last?.entity ?? state.crossed?.id;
+    if (this.still && cause && version !== this.version && !this.visiting) this.selectEvent(cause);
     this.page.changed();
   }
 

@@ -272,8 +272,8 @@ func (e *Env) breakCommand() *cobra.Command {
 		Short: "Add, list or delete breakpoints",
 		Long: `Adds a breakpoint and lists all breakpoints. A breakpoint pauses the run at a TIME, or else after an event that
 matches all of CONDITION, --entity, --kind, --event and --log. A CONDITION such as 'airborne > 500' compares a
-series or an attribute with a number, and matches when it becomes true. With no arguments or flags, the command only
-lists the breakpoints.`,
+series or an attribute with a number, and matches at the instant when it becomes true, also between events. With no
+arguments or flags, the command only lists the breakpoints.`,
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&entity, "entity", "", "match the events of the entity with this `ID` or label")
@@ -349,6 +349,9 @@ func stateLines(s *view.State) []string {
 		if b.ID == s.Hit {
 			lines = append(lines, fmt.Sprintf("hit breakpoint %d: %s", b.ID, b.Text))
 		}
+	}
+	if e := s.Crossed; e != nil {
+		lines = append(lines, fmt.Sprintf("the condition has become true for %s, between its events", cmp.Or(e.Label, fmt.Sprint(e.Kind, " ", e.ID))))
 	}
 	if e := s.Last; e != nil {
 		lines = append(lines, fmt.Sprintf("%s %d handled %s", e.Kind, e.Entity, eventText(*e)))

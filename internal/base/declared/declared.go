@@ -206,3 +206,10 @@ type Set struct {
 // by which the number of the event has changed since the claim was made. The claim's ticket is a
 // hash of the original number, and cannot be converted.
 const RenumberedShift = 48
+
+// Drift says how an attribute changes between the events of its entity. ID is sim.EntityID, and
+// Time is sim.Time. The fields are those of sim.Computed.
+type Drift[ID, Time any] struct {
+	Drifts   bool
+	Crossing func(id ID, state unsafe.Pointer, now Time, level float64) (at Time, reaches bool)
+}

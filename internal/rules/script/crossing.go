@@ -72,6 +72,23 @@ func nextChange(op syntax.Token, a, b *Expr, holds func(*Frame) bool) func(*Fram
 	return nil
 }
 
+// Crossing compiles the search for the next time at which x may come to a level, pass it or leave
+// it. That is when the conditions "x < level" and "x > level" would be tested again. reaches is
+// false if x may jump over the level. Crossing returns nil if no condition can wait for x.
+func Crossing(x *Expr) func(f *Frame, level float64) (at sim.Time, reaches bool) {
+	switch {
+	case x.Next != nil:
+		return func(f *Frame, _ float64) (sim.Time, bool) { return x.Next(f), false }
+	case x.Rate == nil || x.fleeting:
+		return nil
+	}
+	return func(f *Frame, level float64) (sim.Time, bool) {
+		limit := Constant(x.Type, level)
+		next := func(op syntax.Token) sim.Time { return nextChange(op, x, limit, order(op, x, limit))(f) }
+		return min(next(syntax.LT), next(syntax.GT)), true
+	}
+}
+
 // nextOfAny returns Expr.Next of a value that depends only on some operands. It is nil unless an
 // operand drifts, and all that drift do so in steps.
 func nextOfAny(operands []*Expr) func(*Frame) sim.Time {

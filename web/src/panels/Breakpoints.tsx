@@ -32,7 +32,7 @@ export function Breakpoints({ run }: { run: Run }) {
       </ul>
       {breakpoints.length > 1 && <button onClick={() => run.control({ action: "unbreak", id: 0 })}>Remove all</button>}
 
-      <h2>Pause after an event</h2>
+      <h2>Pause at an event or a condition</h2>
       <form class="form" onSubmit={submit}>
         <Any label="Event" name="event" options={about.events} />
         <Any label="Kind" name="kind" options={about.kinds.map((kind) => kind.name)} />
@@ -42,7 +42,7 @@ export function Breakpoints({ run }: { run: Run }) {
         </label>
         <label><span>Condition</span><input name="when" list="quantities" placeholder={`e.g. ${example} > 500`} autocomplete="off" /></label>
         <label><span>Log line</span><input name="log" placeholder="part of its text" autocomplete="off" /></label>
-        <p class="muted">Every field that you fill in must match. A condition on a series or an attribute matches when it becomes true.</p>
+        <p class="muted">Every field that you fill in must match. A condition on a series or an attribute matches when it becomes true, also between events.</p>
         <button>Add breakpoint</button>
       </form>
       <datalist id="selected">{run.page.address.selected.map((id) => <option value={id}>{run.known.get(id)?.label}</option>)}</datalist>

@@ -16,7 +16,7 @@ const listedAtFirst = 8;
 export function History({ run, id }: { run: Run; id: string }) {
   const [fromStart, setFromStart] = useState(false);
   const [listed, setListed] = useState(listedAtFirst);
-  const feed = useFeed<Trace>(run, run.still ? query("trace", { id, linked: 1, limit: mostEvents, from: fromStart ? "0s" : "" }) : undefined);
+  const feed = useFeed<Trace>(run, run.still ? query("trace", { id, linked: 1, curves: 1, limit: mostEvents, from: fromStart ? "0s" : "" }) : undefined);
   useMemo(() => run.remember(...(feed.answer?.linked ?? [])), [feed.answer]);
   if (run.state.phase === "running") return <p><button onClick={() => run.playOrPause()}>Pause to see its history</button></p>;
   const trace = run.still && !feed.busy ? feed.answer : undefined;
@@ -39,18 +39,20 @@ export function History({ run, id }: { run: Run; id: string }) {
 function StatePlot({ run, trace }: { run: Run; trace: Trace }) {
   const [chosen, setChosen] = useState("");
   const changing = useMemo(() => changingFields(trace.events), [trace]);
-  if (!changing.size) return null;
-  const name = changing.has(chosen) ? chosen : [...changing.keys()][0];
-  const x = trace.events.map((event) => event.time.s);
+  const names = [...new Set([...changing.keys(), ...(trace.curves ?? []).map((curve) => curve.name)])];
+  if (!names.length) return null;
+  const name = names.includes(chosen) ? chosen : names[0];
+  const curve = trace.curves?.find((curve) => curve.name === name);
+  const x = curve?.times_s ?? trace.events.map((event) => event.time.s);
   return (
     <>
       <label class="row">
         <span>Plot</span>
         <select aria-label="Field to plot" value={name} onChange={(e) => setChosen(e.currentTarget.value)}>
-          {[...changing.keys()].map((field) => <option value={field}>{field}</option>)}
+          {names.map((field) => <option value={field}>{field}</option>)}
         </select>
       </label>
-      <Chart title={`History of ${name}`} lines={[{ label: name, x, y: changing.get(name)! }]} dark={run.page.dark} stepped height={120}
+      <Chart title={`History of ${name}`} lines={[{ label: name, x, y: curve?.values ?? changing.get(name)! }]} dark={run.page.dark} stepped={!curve} height={120}
         range={[x[0], Math.max(x.at(-1)!, x[0] + 1e-6)]} formatX={run.tick} origin={run.origin}
         stretched={run.stretch.account?.spans} />
     </>

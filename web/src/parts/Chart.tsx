@@ -47,7 +47,7 @@ export function Chart(props: Props) {
       observer.disconnect();
       chart.destroy();
     };
-  }, [labels, dark, props.height]);
+  }, [labels, dark, props.height, props.stepped]);
 
   const drawn = useRef<unknown[]>([]);
   useLayoutEffect(() => {

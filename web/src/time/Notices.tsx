@@ -39,11 +39,12 @@ export function Notices({ run }: { run: Run }) {
 }
 
 function Stop({ run }: { run: Run }) {
-  const { last, hit, breakpoints } = run.state;
+  const { last, crossed, hit, breakpoints } = run.state;
   if (!last && !hit) return null;
   return (
     <div class="notice" role="status" aria-label="Last event">
       {!!hit && <div><b>Breakpoint {hit}</b> {breakpoints.find(({ id }) => id === hit)?.text}</div>}
+      {crossed && <div>Became true for <EntityLink run={run} id={crossed.id} label={crossed.label} />, between its events</div>}
       {last && <div>After <b>{last.event}</b> at {last.kind} <EntityLink run={run} id={last.entity} /> · <Why run={run} why={`${last.time.text},${run.state.done}`} /></div>}
       {last && <Payload run={run} fields={last.payload} />}
     </div>
