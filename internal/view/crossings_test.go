@@ -147,8 +147,8 @@ func TestAStopBetweenEventsNamesItsEntity(t *testing.T) {
 func TestCurvesHaveTheValuesThatTheViewShowsAtTheirTimes(t *testing.T) {
 	b := watch(t, fleet(t, ""), 2)
 	b.goTo(seconds(1000))
-	curves := map[string]Curve{}
-	for _, c := range ask[Trace](b, "trace", "id=1&limit=200&curves=1").Curves {
+	curves := map[string]FieldHistory{}
+	for _, c := range ask[Trace](b, "trace", "id=1&from=0s&limit=5&earlier=1&curves=1").Curves {
 		curves[c.Name] = c
 	}
 	if _, drifts := curves["speed"]; drifts {

@@ -163,6 +163,7 @@ func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trac
 	}
 	t := &Trace{Entity: id, Events: []Traced{}}
 	tracer := &tracer{entity: id, from: from, kept: recent[tracedAccount]{most: limit}}
+	tracer.earlier = q.Get("earlier") == "1"
 	choose := func(origins []Checkpoint) []Checkpoint {
 		if q.Get("from") == "" {
 			return origins[defaultOrigin(origins):]
@@ -186,6 +187,7 @@ func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trac
 		t.From = moment(max(from, r.from))
 		t.To = moment(now)
 		t.Count = tracer.kept.count
+		t.Earlier = tracer.histories.list(false)
 		for _, o := range tracer.kept.list() {
 			m, h := sim.Message{Key: o.Key, Seq: o.Seq}, r.prog.Handling(o.Row)
 			if details := r.prog.DetailsAfter(o.Row, id, o.Time); details != nil {
@@ -211,7 +213,7 @@ func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trac
 		if fatal {
 			t.Events[len(t.Events)-1].Failure = failure.Reason
 		}
-		return nil
+		return tracer.err
 	})
 }
 
@@ -226,6 +228,10 @@ type tracer struct {
 	stamp node.Stamp
 	// removed is set once the entity is gone.
 	removed bool
+	// earlier is set if histories gets the states that kept has no more room for.
+	earlier   bool
+	histories fieldHistories
+	err       error
 }
 
 type tracedAccount struct {
@@ -245,6 +251,13 @@ func (t *tracer) After(e *node.Handled) bool {
 }
 
 func (t *tracer) add(account sim.Observation) {
+	if t.earlier && t.kept.count >= t.kept.most && t.err == nil {
+		next := account.Time
+		if t.kept.most > 1 {
+			next = t.kept.back(t.kept.most - 2).Time
+		}
+		t.plot(t.kept.back(t.kept.most-1).Observation, next-1)
+	}
 	account.Row = slices.Clone(account.Row)
 	_, done := t.replay.Now()
 	t.kept.add(tracedAccount{account, done, t.stamp})

@@ -214,6 +214,7 @@ func (v *Viewer) State(ctx context.Context) (*State, error) {
 	}
 	if v.last != nil {
 		s.Last = new(d.event(v.last))
+		s.Last.Name = node.Name(s.Last.Kind, v.last.Entity, v.last.Label)
 	}
 	if v.hit != 0 && v.crossed != nil {
 		s.Crossed = new(d.brief(*v.crossed))
@@ -306,6 +307,8 @@ func (v *Viewer) command(c Command, d *description, st Status, ofEntity sim.Kind
 		return v.enqueue(order{do: v.pause}, true)
 	case "continue":
 		return v.enqueue(order{do: v.play, plays: true}, true)
+	case "resume":
+		return v.enqueue(order{do: v.resume, plays: true}, true)
 	case "goto":
 		to, err := d.timeOf(c.To)
 		if err != nil {
@@ -332,7 +335,7 @@ func (v *Viewer) command(c Command, d *description, st Status, ofEntity sim.Kind
 		}
 		return nil
 	}
-	return errorf(Invalid, "unknown action %q: expected pause, continue, step, goto, pace, break or unbreak", clip(c.Action))
+	return errorf(Invalid, "unknown action %q: expected pause, continue, resume, step, goto, pace, break or unbreak", clip(c.Action))
 }
 
 func (v *Viewer) setPace(ctx context.Context, pace float64, st Status) error {
