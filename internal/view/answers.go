@@ -174,6 +174,8 @@ type State struct {
 	Waiting string `json:"waiting,omitempty"`
 	// Last is the event after which a step or a breakpoint paused the view.
 	Last *Event `json:"last,omitempty"`
+	// Crossed is the entity whose value has met the condition of a breakpoint between events.
+	Crossed *Brief `json:"crossed,omitempty"`
 	// Hit is the ID of the breakpoint that paused the view.
 	Hit         int          `json:"hit,omitempty"`
 	Breakpoints []Breakpoint `json:"breakpoints"`
@@ -219,7 +221,7 @@ type Breakpoint struct {
 	Kind   string       `json:"kind,omitempty"`
 	Event  string       `json:"event,omitempty"`
 	// When is a condition such as "airborne > 500" on a series or an attribute. It matches when it
-	// becomes true.
+	// becomes true, which without Event and Log may be between events.
 	When string `json:"when,omitempty"`
 	// Log matches if the handler logs a line that contains this text, in any case.
 	Log string `json:"log,omitempty"`
@@ -301,6 +303,9 @@ type Trace struct {
 	Linked []Brief `json:"linked,omitempty"`
 	// Earlier answers earlier=1 with the numbers in the state after the events that precede Events.
 	Earlier []FieldHistory `json:"earlier,omitempty"`
+	// Curves answers curves=1 with the numbers that have changed between events, up to To. Straight
+	// lines join their points. They begin with Events, or with Earlier if that is asked for.
+	Curves []FieldHistory `json:"curves,omitempty"`
 }
 
 // Traced is a handled event with its effects.

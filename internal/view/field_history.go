@@ -10,7 +10,7 @@ import (
 // pixel of a plot.
 const maxHistoryPoints = 3000
 
-// FieldHistory holds the values of a field of an entity's state after its events. If there are too
+// FieldHistory holds the values of a field of an entity's state over time. If there are too
 // many, it has the first, least, greatest and last value of each of some equal intervals, so that
 // a plot loses no peak.
 type FieldHistory struct {
@@ -23,6 +23,8 @@ type FieldHistory struct {
 type fieldHistories struct {
 	fields []*thinnedField
 	byName map[string]*thinnedField
+	// start is the time of the first state.
+	start sim.Time
 }
 
 type thinnedField struct {
@@ -31,6 +33,8 @@ type thinnedField struct {
 	// shift is the binary logarithm of an interval's length. Two intervals make up one of the next
 	// length, so thinning again keeps the right points.
 	shift int
+	// drifts is set if the value has changed between events.
+	drifts bool
 }
 
 type timedValue struct {
@@ -38,9 +42,11 @@ type timedValue struct {
 	value float64
 }
 
+// add adds the state after an event.
 func (h *fieldHistories) add(at sim.Time, state []sim.Field) {
 	if h.byName == nil {
 		h.byName = map[string]*thinnedField{}
+		h.start = at
 	}
 	for _, field := range state {
 		if field.Number == nil {
@@ -54,6 +60,16 @@ func (h *fieldHistories) add(at sim.Time, state []sim.Field) {
 		}
 		f.add(timedValue{at, *field.Number})
 	}
+}
+
+// extend adds the last state as it is at a later time, without an event in between.
+func (h *fieldHistories) extend(at sim.Time, state []sim.Field) {
+	for _, field := range state {
+		if f := h.byName[field.Name]; f != nil && field.Number != nil {
+			f.drifts = f.drifts || f.points[len(f.points)-1].value != *field.Number
+		}
+	}
+	h.add(at, state)
 }
 
 func (f *thinnedField) add(p timedValue) {
@@ -95,12 +111,12 @@ func (f *thinnedField) thin() {
 	f.points = kept
 }
 
-// list returns nil if h is nil.
-func (h *fieldHistories) list() (all []FieldHistory) {
-	if h == nil {
-		return nil
-	}
+// list returns the histories of all fields, or only of those that have changed between events.
+func (h *fieldHistories) list(onlyDrifting bool) (all []FieldHistory) {
 	for _, f := range h.fields {
+		if onlyDrifting && !f.drifts {
+			continue
+		}
 		history := FieldHistory{Name: f.name}
 		for _, p := range f.points {
 			history.Times = append(history.Times, p.time.Seconds())

@@ -163,9 +163,7 @@ func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trac
 	}
 	t := &Trace{Entity: id, Events: []Traced{}}
 	tracer := &tracer{entity: id, from: from, kept: recent[tracedAccount]{most: limit}}
-	if q.Get("earlier") == "1" {
-		tracer.earlier = new(fieldHistories)
-	}
+	tracer.earlier = q.Get("earlier") == "1"
 	choose := func(origins []Checkpoint) []Checkpoint {
 		if q.Get("from") == "" {
 			return origins[defaultOrigin(origins):]
@@ -189,7 +187,7 @@ func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trac
 		t.From = moment(max(from, r.from))
 		t.To = moment(now)
 		t.Count = tracer.kept.count
-		t.Earlier = tracer.earlier.list()
+		t.Earlier = tracer.histories.list(false)
 		for _, o := range tracer.kept.list() {
 			m, h := sim.Message{Key: o.Key, Seq: o.Seq}, r.prog.Handling(o.Row)
 			if details := r.prog.DetailsAfter(o.Row, id, o.Time); details != nil {
@@ -209,6 +207,9 @@ func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trac
 		if q.Get("linked") == "1" {
 			t.Linked = v.briefs(ctx, d, ids)
 		}
+		if q.Get("curves") == "1" {
+			t.Curves = tracer.curves(now)
+		}
 		if fatal {
 			t.Events[len(t.Events)-1].Failure = failure.Reason
 		}
@@ -225,9 +226,12 @@ type tracer struct {
 	replay *replay
 	// stamp is that of the event being handled.
 	stamp node.Stamp
-	// earlier, unless nil, gets the states that kept has no more room for.
-	earlier *fieldHistories
-	err     error
+	// removed is set once the entity is gone.
+	removed bool
+	// earlier is set if histories gets the states that kept has no more room for.
+	earlier   bool
+	histories fieldHistories
+	err       error
 }
 
 type tracedAccount struct {
@@ -241,27 +245,22 @@ func (t *tracer) Before(e *node.Handled) { t.stamp = node.StampOf(e.Message) }
 func (t *tracer) After(e *node.Handled) bool {
 	if e.Entity == t.entity && e.Message.Time >= t.from {
 		t.add(e.Observations[len(e.Observations)-1])
+		t.removed = e.Removed()
 	}
 	return false
 }
 
 func (t *tracer) add(account sim.Observation) {
-	if t.earlier != nil && t.kept.count >= t.kept.most && t.err == nil {
-		t.noteEarlier(t.kept.back(t.kept.most - 1).Observation)
+	if t.earlier && t.kept.count >= t.kept.most && t.err == nil {
+		next := account.Time
+		if t.kept.most > 1 {
+			next = t.kept.back(t.kept.most - 2).Time
+		}
+		t.plot(t.kept.back(t.kept.most-1).Observation, next-1)
 	}
 	account.Row = slices.Clone(account.Row)
 	_, done := t.replay.Now()
 	t.kept.add(tracedAccount{account, done, t.stamp})
-}
-
-func (t *tracer) noteEarlier(account sim.Observation) {
-	defer recoverStyle(&t.err)
-	p := t.replay.prog
-	if details := p.DetailsAfter(account.Row, t.entity, account.Time); details != nil {
-		t.earlier.add(account.Time, sim.DetailFields(details))
-	} else {
-		t.earlier.add(account.Time, p.Handling(account.Row).State)
-	}
 }
 
 // defaultOrigin returns the index of the origin at which a trace starts by default: two stored
