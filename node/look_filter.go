@@ -19,7 +19,9 @@ type Condition struct {
 // nil if the kind lacks the attribute. A built-in attribute has only a Name and a Unit.
 func (c *Condition) Gauge(p *sim.Program, kind uint16) (Gauge, sim.Attribute) {
 	if table := p.Declared().Agents[kind]; table != nil {
-		return c.agentGauge(table)
+		gauge, a := c.agentGauge(table)
+		a.Unit = p.Legend(kind).Meanings[a.Name].Unit
+		return gauge, a
 	}
 	name := c.Attribute
 	if prefix, rest, ok := strings.Cut(name, "."); ok && strings.EqualFold(prefix, p.Kinds[kind].Name) && NewGauge(p, kind, name) == nil {

@@ -54,7 +54,21 @@ func Quantity(share float64) Colour {
 	if math.IsNaN(share) {
 		return None
 	}
-	stops := [...]Colour{0x440154, 0x472d7b, 0x3b528b, 0x2c728e, 0x21918c, 0x28ae80, 0x5ec962, 0xaddc30, 0xfde725}
+	return along(share, 0x440154, 0x472d7b, 0x3b528b, 0x2c728e, 0x21918c, 0x28ae80, 0x5ec962, 0xaddc30, 0xfde725)
+}
+
+// Angle returns the colour for an angle in full turns, on a cyclic scale: angles that differ by
+// whole turns have the same colour. NaN and infinity give None.
+func Angle(turns float64) Colour {
+	share := turns - math.Floor(turns)
+	if math.IsNaN(share) {
+		return None
+	}
+	return along(share, 0x0072b2, 0x7b5ea7, 0xcc79a7, 0xd55e00, 0xe69f00, 0x9ab03a, 0x009e73, 0x35b0d0, 0x0072b2)
+}
+
+// along returns the colour at a share of the way along evenly spaced stops.
+func along(share float64, stops ...Colour) Colour {
 	at := fp.Unfused(max(0, min(share, 1)) * float64(len(stops)-1))
 	i := min(int(at), len(stops)-2)
 	var mixed Colour

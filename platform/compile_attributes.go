@@ -1,8 +1,10 @@
 package platform
 
 import (
+	"cmp"
 	"math"
 	"slices"
+	"strings"
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/rules/script"
@@ -26,7 +28,7 @@ func (t *template) attributes() []sim.Computed[core] {
 	started := func(state *core) bool { return state.Started }
 	for _, a := range t.ownAttributes() {
 		if a.name != "now" && t.variable(a.name) == nil {
-			l.add(a.name, a.compile(t.compiler), always)
+			l.addWithDoc(a.name, a.doc, a.compile(t.compiler), always)
 		}
 	}
 	for _, v := range t.vars {
@@ -56,7 +58,7 @@ func (t *template) attributes() []sim.Computed[core] {
 					"it is a text value: read the attribute of each value, such as "+s.name+"."+m.choices.Texts[0]+", which is 1 or 0")
 				l.addText(name, m.expr(), started)
 			default:
-				l.add(name, m.expr(), started)
+				l.addWithDoc(name, m.doc, m.expr(), started)
 			}
 		}
 	}
@@ -88,6 +90,17 @@ func (s *Slot) hasAttributes(names []string) bool {
 		}
 	}
 	return len(names) > 0
+}
+
+// addWithDoc is add for a value that the manual describes. What follows a semicolon there is for
+// the authors of scripts.
+func (l *attributeList) addWithDoc(name, doc string, e *script.Expr, has func(*core) bool) {
+	first := len(l.list)
+	l.add(name, e, has)
+	meaning, _, _ := strings.Cut(doc, ";")
+	for i := first; i < len(l.list); i++ {
+		l.list[i].Doc = cmp.Or(l.list[i].Doc, meaning)
+	}
 }
 
 // add adds a value, or the numbers that it consists of. They are NaN unless the state has them.
@@ -123,10 +136,10 @@ func (l *attributeList) add(name string, e *script.Expr, has func(*core) bool) {
 	case e.Type.Kind == script.Record:
 		l.withhold(name, "it is a record: read its fields, as "+name+".FIELD")
 		for _, field := range e.Type.Layout.Fields {
-			l.add(name+"."+field.Name, field.Load(e.Record), has)
+			l.addWithDoc(name+"."+field.Name, field.Doc, field.Load(e.Record), has)
 		}
 		for _, d := range e.Type.Layout.Derived {
-			l.add(name+"."+d.Name, d.Get(e.Record), has)
+			l.addWithDoc(name+"."+d.Name, d.Doc, d.Get(e.Record), has)
 		}
 	case e.Type.Kind == script.List:
 		l.withhold(name, "it is a list: use a rule to copy the values that you need into variables")

@@ -17,6 +17,8 @@ type Computed[S any] struct {
 	Withheld string
 	// Unit, such as "m", lets breakpoints and filters compare the attribute with "3 km".
 	Unit string
+	// Doc says what the values mean, in the legend of the live view.
+	Doc string
 	// Unlisted keeps it out of all lists, so that only those who know its name read it.
 	Unlisted bool
 	// Text, in place of Read, makes the attribute a text, which only the live view offers. It
@@ -25,9 +27,9 @@ type Computed[S any] struct {
 }
 
 type computed struct {
-	name, withheld, unit string
-	unlisted             bool
-	read                 func(id EntityID, state unsafe.Pointer, now Time) float64
+	name, withheld, unit, doc string
+	unlisted                  bool
+	read                      func(id EntityID, state unsafe.Pointer, now Time) float64
 	// textName is the name of the text attribute whose index this attribute is, or empty.
 	textName string
 }
@@ -43,7 +45,7 @@ func DefineAttributes[S any](k Kind[S], list ...Computed[S]) {
 			info.Style.computed[i] = textIndexOf(k, a)
 			continue
 		}
-		c, read := computed{name: a.Name, withheld: a.Withheld, unit: a.Unit, unlisted: a.Unlisted}, a.Read
+		c, read := computed{name: a.Name, withheld: a.Withheld, unit: a.Unit, doc: a.Doc, unlisted: a.Unlisted}, a.Read
 		if a.Name == "" || (read == nil) == (a.Withheld == "") {
 			k.b.faultf("attribute %q of kind %s needs a name, and either Read or Withheld", a.Name, info.Name)
 		}
@@ -58,7 +60,7 @@ func DefineAttributes[S any](k Kind[S], list ...Computed[S]) {
 func (k *KindInfo) appendComputed(list []Attribute) []Attribute {
 	for _, c := range k.Style.computed {
 		if c.read != nil && !c.unlisted {
-			list = append(list, Attribute{c.name, false, func(unsafe.Pointer) float64 { return math.NaN() }, c.unit})
+			list = append(list, Attribute{c.name, false, func(unsafe.Pointer) float64 { return math.NaN() }, c.unit, c.doc})
 		}
 	}
 	return list

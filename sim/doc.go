@@ -69,7 +69,8 @@
 //   - Leave out the warm-up, and warn of a result: [Final.WarmUp], [Final.Period], [Final.WholeRun],
 //     [Final.LaterWarmUp], [Final.Warn], [Final.Warnf].
 //   - Style the live view: [Draw], [Style], [Builder.DrawIn], [Builder.DrawCategories],
-//     [Category], [Colours], [DrawField], [DrawEdges], [EdgeStyle], [DefineAttributes], [Computed].
+//     [Category], [Colours], [DrawField], [DrawEdges], [EdgeStyle], [DefineAttributes], [Computed],
+//     [Builder.DescribeAttribute].
 //   - Add figures and details: [Builder.Draw], [Builder.DrawBase], [DrawFigures], [Figure], [FigureShape],
 //     [Tone], [DrawDetails], [DetailGroup], [Field], [Items], [NumberField], [EntityField].
 //   - Draw in three dimensions: [Builder.DrawTerrain], [Terrain], [Volume].

@@ -15,7 +15,7 @@ type Style[S any] struct {
 	// Label names an entity for people, such as "ATL to LAX". It must not change the state.
 	Label func(id EntityID, s *S) string
 	// Derived are attributes computed from the state. Its numeric and boolean fields are attributes
-	// anyway.
+	// anyway, which their tags unit and doc describe; see also Builder.DescribeAttribute.
 	Derived map[string]func(s *S) float64
 	// Colour and Size name the attributes that the live view uses initially.
 	Colour, Size string
@@ -26,13 +26,17 @@ type Style[S any] struct {
 	Ring float64
 	// Hidden leaves the kind off the map until the user asks for it.
 	Hidden bool
+	// Internal is like Hidden, and also leaves the kind out of the legend. It is for entities that
+	// stand for nothing in the world, such as one that adds up results.
+	Internal bool
 }
 
 // Draw sets the style of a kind.
 func Draw[S any](k Kind[S], s Style[S]) {
 	info := k.b.prog.Kinds[k.id]
 	info.Style = KindStyle{
-		Colour: s.Colour, Size: s.Size, Side: s.Side, Ring: s.Ring, Hidden: s.Hidden,
+		Colour: s.Colour, Size: s.Size, Side: s.Side, Ring: s.Ring,
+		Hidden: s.Hidden || s.Internal, internal: s.Internal,
 		figures: info.Style.figures, details: info.Style.details, computed: info.Style.computed,
 	}
 	if label := s.Label; label != nil {
@@ -59,6 +63,7 @@ type Layout struct {
 	figures    []Figure
 	scenery    declared.Scenery[Figure]
 	named      []NamedAttribute
+	described  []Attribute
 	baseMap    BaseMap
 	terrain    *Terrain
 	iterations []Iterations

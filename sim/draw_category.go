@@ -58,14 +58,21 @@ func (b *Builder) checkCategories(what string, categories []Category) {
 // checkNamedAttributes runs after setup, since the kinds may be declared later.
 func (b *Builder) checkNamedAttributes() {
 	p := b.prog
+	var names []string
 	for _, a := range p.Layout.named {
+		names = append(names, a.Attribute)
+	}
+	for _, a := range p.Layout.described {
+		names = append(names, a.Name)
+	}
+	for _, name := range names {
 		found := false
 		for kind := range p.Kinds {
-			found = found || p.hasAttribute(uint16(kind), a.Attribute)
+			found = found || p.hasAttribute(uint16(kind), name)
 		}
 		if !found {
 			b.faultf("style of attribute %s: no kind has this attribute: "+
-				"specify a numeric field of a state, or add it to a style's Derived", a.Attribute)
+				"specify a numeric field of a state, or add it to a style's Derived", name)
 		}
 	}
 }

@@ -64,8 +64,8 @@ func (p *Program) Terrain() *Terrain { return p.Layout.terrain }
 
 // EdgeHistory is a quantity of a network's edges over time, such as their load.
 type EdgeHistory struct {
-	// Name and Unit describe the values in the legend.
-	Name, Unit string
+	// Name, Unit and Doc describe the values in the legend.
+	Name, Unit, Doc string
 	// Max is the top of the scale of colours, which starts at 0. The default is the greatest value.
 	Max float64
 	// Start is the time of the run at which the first interval starts.

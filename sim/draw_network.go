@@ -15,8 +15,8 @@ type EdgeStyle[S any] struct {
 	Entity func(a Arc) EntityID
 	// Value is the quantity that colours an arc, or NaN if the arc has none.
 	Value func(a Arc, s *S) float64
-	// Name and Unit describe Value in the legend.
-	Name, Unit string
+	// Name, Unit and Doc describe Value in the legend.
+	Name, Unit, Doc string
 	// Max, if above 0, makes Value a load from 0 to Max, as of a road: the scale of colours is fixed,
 	// arcs with little load recede, and one-way edges have no arrows.
 	Max float64
@@ -35,7 +35,7 @@ func DrawEdges[S any](n *Network, k Kind[S], s EdgeStyle[S]) {
 	if k.b.mustBeInSetup("DrawEdges"); n == nil {
 		k.b.faultf("DrawEdges has no network: call it after DefineNetwork")
 	}
-	style := &NetworkStyle{Name: s.Name, Unit: s.Unit, Max: s.Max, Kind: k.id, entity: s.Entity}
+	style := &NetworkStyle{Name: s.Name, Unit: s.Unit, doc: s.Doc, Max: s.Max, Kind: k.id, entity: s.Entity}
 	if s.Value != nil {
 		style.value = func(a Arc, state unsafe.Pointer) float64 { return s.Value(a, (*S)(state)) }
 	}
@@ -67,6 +67,7 @@ type NetworkStyle struct {
 	Closed  func(Arc, Time) bool
 	Details func(Arc, unsafe.Pointer, Time) DetailGroup
 
+	doc    string
 	entity func(Arc) EntityID
 	value  func(Arc, unsafe.Pointer) float64
 	broken func(Arc, unsafe.Pointer) bool

@@ -34,10 +34,11 @@ type KindStyle struct {
 	Side, Ring   float64
 	Hidden       bool
 
-	label   func(id EntityID, state unsafe.Pointer) string
-	derived []Attribute
-	figures func(id EntityID, state unsafe.Pointer, now Time, draw func(Figure))
-	details func(id EntityID, state unsafe.Pointer, now Time) []DetailGroup
+	internal bool
+	label    func(id EntityID, state unsafe.Pointer) string
+	derived  []Attribute
+	figures  func(id EntityID, state unsafe.Pointer, now Time, draw func(Figure))
+	details  func(id EntityID, state unsafe.Pointer, now Time) []DetailGroup
 	// computed is nil unless DefineAttributes has replaced the attributes.
 	computed []computed
 	// categories are those of a field.
@@ -53,6 +54,9 @@ type Attribute struct {
 	Read func(unsafe.Pointer) float64
 	// Unit is that of the field's tag, "s" for a time or a duration, or empty.
 	Unit string
+
+	// doc says what the values mean, or is empty.
+	doc string
 }
 
 // publicPrefix starts the names of published attributes.
@@ -69,18 +73,22 @@ func (p *Program) Attributes(kind uint16) (list []Attribute) {
 				if f.Type == reflect.TypeFor[Time]() || f.Type == reflect.TypeFor[Duration]() {
 					unit = "s"
 				}
-				list = append(list, Attribute{prefix + f.Name, prefix != "", func(v unsafe.Pointer) float64 { return read(unsafe.Add(v, f.Offset)) }, unit})
+				list = append(list, Attribute{prefix + f.Name, prefix != "", func(v unsafe.Pointer) float64 { return read(unsafe.Add(v, f.Offset)) }, unit, f.Tag.Get("doc")})
 			}
 		})
 	}
 	k := p.Kinds[kind]
 	list = slices.Clone(k.Style.derived)
 	if k.Style.computed != nil {
-		return k.appendComputed(list)
+		list = k.appendComputed(list)
+	} else {
+		add(k.codec.Type, "")
+		for _, t := range p.public {
+			add(t, publicPrefix)
+		}
 	}
-	add(k.codec.Type, "")
-	for _, t := range p.public {
-		add(t, publicPrefix)
+	for i := range list {
+		p.Layout.describe(&list[i])
 	}
 	return list
 }

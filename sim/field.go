@@ -77,7 +77,7 @@ func defineField(b *Builder, name, doc string, l Lattice, depth int) *CellField 
 	// The live view colours each cell by its value. The attribute of a whole tile is its largest.
 	style := &b.prog.Kinds[f.kind].Style
 	style.Side, style.Colour = f.Size, "value"
-	style.derived = []Attribute{{Name: "value", Read: func(state unsafe.Pointer) float64 { return slices.Max((*fieldTile)(state).Values) }}}
+	style.derived = []Attribute{{Name: "value", doc: doc, Read: func(state unsafe.Pointer) float64 { return slices.Max((*fieldTile)(state).Values) }}}
 	return f
 }
 

@@ -124,7 +124,9 @@ func entityMaps(f *sim.Final) ([]report.Map, error) {
 	if len(s.Agents) < fewestOfCrowd {
 		return nil, nil
 	}
-	m, err := mapdraw.Swarm(p, 0, s, f.End)
+	// The snapshot has an attribute only if it has a single kind.
+	kind := slices.IndexFunc(p.Kinds, func(k *sim.KindInfo) bool { return k.Name == s.Kinds[0] })
+	m, err := mapdraw.Swarm(p, uint16(kind), s, f.End)
 	m.Title = "The agents at the end"
 	return []report.Map{m}, err
 }

@@ -74,9 +74,10 @@ type Network struct {
 	Name  string `json:"name"`
 	Nodes int    `json:"nodes"`
 	Edges int    `json:"edges"`
-	// Value and Unit describe the quantity that colours its edges. They are empty without one.
+	// Value, Unit and Doc describe the quantity that colours its edges. They are empty without one.
 	Value string `json:"value"`
 	Unit  string `json:"unit"`
+	Doc   string `json:"doc,omitempty"`
 	// Max is the top of the scale of a load, and otherwise 0.
 	Max float64 `json:"max"`
 	// Details is set if "road" describes its edges.
@@ -114,6 +115,12 @@ type Kind struct {
 	Field *Field `json:"field,omitempty"`
 	// Units holds those of the Attributes that are not built in.
 	Units map[string]string `json:"units"`
+	// Docs says what Attributes mean, where the model has said so.
+	Docs map[string]string `json:"docs,omitempty"`
+	// Turns holds a full turn, in its unit, for each of the Attributes that is an angle.
+	Turns map[string]float64 `json:"turns,omitempty"`
+	// Internal is set if the legend leaves the kind out.
+	Internal bool `json:"internal,omitempty"`
 	// Texts are further attributes, for colours and conditions.
 	Texts []string `json:"texts,omitempty"`
 	// Figures is set if its entities can have figures.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/agents"
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/geo/netdraw"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/internal/record/playback"
@@ -74,6 +75,7 @@ func describe(source *Source) (*description, error) {
 		network := Network{Name: n.Title, Nodes: n.Nodes(), Edges: len(n.Edges())}
 		if n.Style != nil {
 			network.Value, network.Unit = n.Style.Name, n.Style.Unit
+			network.Doc = n.Style.Meaning().Doc
 			network.Max = n.Style.Max
 			network.Details = n.Style.Details != nil
 		}
@@ -84,20 +86,14 @@ func describe(source *Source) (*description, error) {
 		d.about.Kinds = append(d.about.Kinds, Kind{
 			Name: k.Name, Doc: k.Doc, Attributes: node.Attributes(p, uint16(i)), Colour: s.Colour, Size: s.Size,
 			Side: s.Side, Ring: cmp.Or(s.Ring, p.Range(uint16(i))), Hidden: s.Hidden, Tiles: k.Tiles, Figures: k.HasFigures(),
-			Texts: k.TextAttributes(), Units: map[string]string{},
+			Texts: k.TextAttributes(),
 		})
+		d.about.Kinds[i].explain(p.Legend(uint16(i)))
 		if d.about.Recording { // its range is that of the model as a whole
 			d.about.Kinds[i].Ring = s.Ring
 		}
 		if t := d.agents[i]; t != nil {
 			d.about.Kinds[i].Colour, d.about.Kinds[i].Size = t.ColumnOf(s.Colour), t.ColumnOf(s.Size)
-			for _, c := range t.Columns()[agents.Kind:] {
-				d.about.Kinds[i].Units[c.Name] = c.Unit
-			}
-			continue
-		}
-		for _, a := range p.Attributes(uint16(i)) {
-			d.about.Kinds[i].Units[a.Name] = a.Unit
 		}
 	}
 	for _, f := range p.DrawnFields() {
@@ -112,6 +108,23 @@ func describe(source *Source) (*description, error) {
 		d.about.Series = append(d.about.Series, series.SeriesInfo)
 	}
 	return d, nil
+}
+
+// explain fills in what the legend says about a kind and its attributes.
+func (k *Kind) explain(legend declared.Legend) {
+	k.Internal = legend.Internal
+	k.Units = map[string]string{}
+	k.Docs = map[string]string{}
+	k.Turns = map[string]float64{}
+	for name, m := range legend.Meanings {
+		k.Units[name] = m.Unit
+		if m.Doc != "" {
+			k.Docs[name] = m.Doc
+		}
+		if m.Turn > 0 {
+			k.Turns[name] = m.Turn
+		}
+	}
 }
 
 // aboutRun returns the answer to "about".

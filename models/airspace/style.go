@@ -19,6 +19,8 @@ func (m *airspace) draw(b *sim.Builder) {
 		},
 		Colour: "Level", Ring: m.p.Separation,
 	})
+	b.DescribeAttribute("Level", "hundreds of feet", "flight level at which the aircraft cruises")
+	b.DescribeAttribute("flight_hours", "h", "duration of the whole flight")
 	sim.Draw(m.radarKind, sim.Style[radarState]{
 		Label: func(_ sim.EntityID, s *radarState) string { return "radar " + m.net.codes[s.Airport].String() },
 		Ring:  m.p.RadarRange,

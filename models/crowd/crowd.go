@@ -77,8 +77,7 @@ type person struct {
 	// Pos is where the last step began.
 	Pos     sim.Vec
 	Heading heading
-	// Group is the person's group, counted from 1, or 0 for none.
-	Group int32
+	Group   int32 `doc:"number of the person's group, or 0 for none"`
 	// Place is the person's target relative to the group's centre. Each member has its own, which
 	// bounds the density.
 	Place sim.Vec
@@ -145,6 +144,7 @@ func (w *crowd) draw(b *sim.Builder) {
 		style.Colour = "Group"
 	}
 	sim.Draw(w.kind, style)
+	b.DescribeAttribute("course", "deg", "direction of walking, clockwise from north")
 	b.Plot("Alignment of headings", "order")
 	b.Plot("Neighbours of a person", "neighbours")
 }

@@ -28,7 +28,7 @@ func (t *tally) order() float64 { return fp.Norm(t.Heading.X, t.Heading.Y) / flo
 
 func newSurvey(b *sim.Builder) *survey {
 	kind := sim.DefineKind[tally](b, "observer", "adds up the answers of the surveyed people")
-	sim.Draw(kind, sim.Style[tally]{Hidden: true})
+	sim.Draw(kind, sim.Style[tally]{Internal: true})
 	s := &survey{
 		observer:   sim.Add(kind, sim.Vec{}, tally{}),
 		answer:     sim.DefineEvent[tally](b, "answer", sim.Interaction),

@@ -69,4 +69,7 @@ func defineTowns[S any](b *sim.Builder, m *model, in func(*S) residents) {
 		},
 		Colour: "share_infected", Size: "population",
 	})
+	b.DescribeAttribute("population", "people", "")
+	b.DescribeAttribute("share_infectious", "1", "share of the town's people who are infectious now")
+	b.DescribeAttribute("share_infected", "1", "share of the town's people who are no longer susceptible")
 }

@@ -101,6 +101,7 @@ func (d *distribution) addEntities(b *sim.Builder) {
 	b.SetFinalKinds(d.busKind.Set())
 	b.NameEntities(d.entityName)
 	b.Plot("Customers without supply", "without_supply")
+	b.DescribeAttribute("customers", "1", "customers that the bus supplies")
 	b.DrawCategories("state",
 		sim.Category{Value: shownNormal, Name: "normal", Colour: "blue"},
 		sim.Category{Value: shownDark, Name: "without supply", Colour: "red"},

@@ -8,7 +8,7 @@ import (
 
 type unit struct {
 	Row  int
-	Down bool
+	Down bool `doc:"whether the generating unit has failed"`
 }
 
 func (m *model) addUnits(b *sim.Builder) {
@@ -26,6 +26,7 @@ func (m *model) addUnits(b *sim.Builder) {
 		Derived: map[string]func(*unit) float64{"mw": func(s *unit) float64 { return m.Units[s.Row].MW }},
 		Colour:  "Down", Size: "mw",
 	})
+	b.DescribeAttribute("mw", "MW", "capacity of the generating unit")
 	sim.OnStart(units, m.startUnit)
 	sim.OnFork(units, func(c *sim.Context, s *unit) {
 		m.toggle.Withdraw(c)
@@ -69,7 +70,7 @@ func (m *model) scheduleToggle(c *sim.Context, s *unit) {
 
 type lineStatus struct {
 	Row  int
-	Open bool
+	Open bool `doc:"whether the line's breaker is open"`
 }
 
 type line struct {
@@ -134,7 +135,7 @@ type bus struct {
 	Row int
 	// Faults counts the present faults of the agent.
 	Faults   int
-	Shedding bool
+	Shedding bool `doc:"whether the bus sheds load"`
 }
 
 func (m *model) addBuses(b *sim.Builder) {

@@ -51,7 +51,7 @@ type plant struct {
 	// Down counts the units under repair.
 	Down int
 	// Output is what the operator was last told.
-	Output watts `unit:"W"`
+	Output watts `unit:"W" doc:"power that the plant can give"`
 }
 
 type outputChange struct {

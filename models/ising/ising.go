@@ -32,7 +32,7 @@ type Params struct {
 }
 
 type spin struct {
-	Value int8   // +1 or -1
+	Value int8   `doc:"the spin: -1 is down, and 1 is up"`
 	Field int8   // the sum of the neighbours, as far as it is known here
 	Noise uint64 // the outcome of Params.Work
 }

@@ -26,8 +26,7 @@ const maxInFlight = 100_000_000
 
 // State is an entity's state.
 type State struct {
-	// Count is the number of events handled.
-	Count int64
+	Count int64 `unit:"events" doc:"events that the entity has handled"`
 }
 
 // Model returns the model.

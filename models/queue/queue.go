@@ -167,11 +167,16 @@ func (m *model) draw(b *sim.Builder, stations sim.Kind[station], sources sim.Kin
 		},
 		Colour: "share_busy", Size: "queue_length",
 	})
+	b.DescribeAttribute("queue_length", "customers", "customers who wait for a server")
+	b.DescribeAttribute("share_busy", "1", "share of the station's servers that are busy")
 	sim.Draw(sources, sim.Style[source]{
 		Label:  func(_ sim.EntityID, s *source) string { return "arrivals at " + m.stations[s.Station].Name },
 		Hidden: true,
 	})
-	sim.DrawEdges(m.Network, stations, sim.EdgeStyle[station]{Name: "expected flow", Unit: "1/h", Value: m.flow})
+	sim.DrawEdges(m.Network, stations, sim.EdgeStyle[station]{
+		Name: "expected flow", Unit: "1/h", Doc: "customers that the busy servers send this way",
+		Value: m.flow,
+	})
 	b.Plot("Customers", "in_system", "station_waiting", "station_busy")
 	b.Plot("Time waited for a server", "station_wait")
 }

@@ -12,8 +12,8 @@ type Params struct {
 }
 
 type person struct {
-	Group int8
-	Happy bool
+	Group int8 `doc:"the group that a person belongs to"`
+	Happy bool `doc:"whether enough neighbours are of the same group"`
 }
 
 func setup(b *sim.Builder, p *Params) error {

@@ -72,6 +72,8 @@ func (t *traffic) sinceWarmUp(f *sim.Final, measured int64) tally {
 	}
 }
 
+const densityDoc = "share of the lane's cells that hold a vehicle"
+
 func (t *traffic) draw(b *sim.Builder) {
 	sim.Draw(t.junctions, sim.Style[junction]{
 		Label: func(id sim.EntityID, _ *junction) string {
@@ -80,8 +82,10 @@ func (t *traffic) draw(b *sim.Builder) {
 		},
 		Derived: map[string]func(*junction) float64{"vehicles": func(s *junction) float64 { return float64(s.vehicles()) }},
 	})
+	b.DescribeAttribute("vehicles", "1", "vehicles on the lanes that lead to the junction")
 	sim.DrawEdges(t.net, t.junctions, sim.EdgeStyle[junction]{
 		Name:   "density",
+		Doc:    densityDoc,
 		Entity: func(a sim.Arc) sim.EntityID { return t.net.Entity(a.To) },
 		Value:  t.density,
 	})
@@ -103,6 +107,7 @@ func (t *traffic) lastDensities(f *sim.Final) sim.EdgeHistory {
 	})
 	return sim.EdgeHistory{
 		Name:   "density",
+		Doc:    densityDoc,
 		Max:    1,
 		Start:  max(f.End.Add(-sim.Second), 0),
 		Every:  sim.Second,

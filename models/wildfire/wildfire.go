@@ -116,7 +116,7 @@ func setup(b *sim.Builder, p *Params) (err error) {
 	})
 	f.forest.Stencil(sim.DefinePhase(b, "spread"), 1, f.next)
 	lookouts := sim.DefineKind[lookout](b, "lookout", "ends the run when the fire is out")
-	sim.Draw(lookouts, sim.Style[lookout]{Hidden: true})
+	sim.Draw(lookouts, sim.Style[lookout]{Internal: true})
 	sim.OnPhase(lookouts, sim.DefinePhase(b, "watch"), func(c *sim.Context, s *lookout) {
 		if s.Burning = f.lit.Read(c).Count; s.Burning == 0 {
 			c.Stop()

@@ -25,6 +25,7 @@ func setup(b *sim.Builder, p *Params) error {
 	grown := float64(p.Regrowth)
 	pasture := sim.DefineGrid[sim.None](b, "pasture", cells, sim.ManyPerCell)
 	grass := sim.DefineField(b, "grass", "steps for which the grass has grown", cells)
+	grass.SetUnit("steps")
 	grass.Regrow(1, grown)
 	grass.Fill(func(sim.Cell) float64 { return grown - float64(r.IntN(2)*(1+r.IntN(p.Regrowth))) })
 	sheep, wolves := sim.DefineKind[animal](b, "sheep", "eats grass"), sim.DefineKind[animal](b, "wolf", "eats sheep")

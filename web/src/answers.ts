@@ -33,7 +33,7 @@ export interface About {
 }
 
 export interface Space { kind: "plane" | "torus" | "earth" | "none"; bounds: Box; periodic: [boolean, boolean]; on_network: boolean }
-export interface Network { name: string; nodes: number; edges: number; value: string; unit: string; max: number; details?: boolean }
+export interface Network { name: string; nodes: number; edges: number; value: string; unit: string; doc?: string; max: number; details?: boolean }
 export interface SeriesInfo { name: string; kind: "counter" | "gauge" | "sample" | "table"; unit: string; doc: string; answer_unit?: string; answer_factor?: number }
 export interface Plot { title: string; series: string[] }
 
@@ -42,6 +42,9 @@ export interface Kind {
   doc: string;
   attributes: string[];
   units: Record<string, string>;
+  docs?: Record<string, string>;
+  turns?: Record<string, number>;
+  internal?: boolean;
   texts?: string[];
   colour: string;
   size: string;

@@ -10,6 +10,8 @@ export const font = "13px system-ui, sans-serif";
 
 const viridisStops = ["#440154", "#472D7B", "#3B528B", "#2C728E", "#21918C", "#28AE80", "#5EC962", "#ADDC30", "#FDE725"];
 
+const cyclicStops = ["#0072B2", "#7B5EA7", "#CC79A7", "#D55E00", "#E69F00", "#9AB03A", "#009E73", "#35B0D0"];
+
 export function channels(colour: string): number[] {
   return [1, 3, 5].map((i) => parseInt(colour.slice(i, i + 2), 16));
 }
@@ -19,6 +21,12 @@ export function viridis(quantity: number, dark: boolean): string {
   const at = (dark ? 0.2 + 0.8 * quantity : 0.93 * quantity) * (viridisStops.length - 1);
   const i = Math.min(Math.floor(at), viridisStops.length - 2);
   return mix(viridisStops[i], viridisStops[i + 1], at - i);
+}
+
+/** cyclic is the colour of a share of a full turn, from 0 to below 1. It is picture.Angle. */
+export function cyclic(share: number): string {
+  const at = share * cyclicStops.length;
+  return mix(cyclicStops[Math.floor(at)], cyclicStops[Math.ceil(at) % cyclicStops.length], at % 1);
 }
 
 /** mix returns the colour that lies a share of the way from one to another. */

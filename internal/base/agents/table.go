@@ -74,6 +74,8 @@ const (
 // Column is one value of each agent.
 type Column struct {
 	Name, Unit string
+	// Doc is that of the field's tag.
+	Doc string
 	// Type is Bool, Float32, Float64, or an integer with a size, such as Int32 but never Int. Times
 	// and durations are Float64, in seconds.
 	Type reflect.Kind
@@ -191,7 +193,7 @@ func (r *Rows) appendFields(list []Column, t reflect.Type, c Column) []Column {
 		return list
 	}
 	part := func(suffix string, offset uintptr) Column {
-		return Column{Name: strings.TrimPrefix(c.Name+suffix, "."), Unit: c.Unit, offset: c.offset + offset}
+		return Column{Name: strings.TrimPrefix(c.Name+suffix, "."), Unit: c.Unit, Doc: c.Doc, offset: c.offset + offset}
 	}
 	switch c.Type = t.Kind(); c.Type {
 	case reflect.Struct:
@@ -199,6 +201,9 @@ func (r *Rows) appendFields(list []Column, t reflect.Type, c Column) []Column {
 			field := part("."+f.Name, f.Offset)
 			if unit := f.Tag.Get("unit"); unit != "" {
 				field.Unit = unit
+			}
+			if doc := f.Tag.Get("doc"); doc != "" {
+				field.Doc = doc
 			}
 			if f.Name != "_" {
 				list = r.appendFields(list, f.Type, field)

@@ -9,6 +9,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/record/report"
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
@@ -49,7 +50,7 @@ func Field(f *sim.Final, field sim.DrawnField) (report.Map, error) {
 		m.Caption += fmt.Sprintf(" One row and column in %d is drawn, and the legend covers only those.", sample.stride)
 	}
 	var err error
-	m.SVG, err = sample.draw(name, field.Categories)
+	m.SVG, err = sample.draw(name, f.Program.Legend(field.Kind).Meanings["value"], field.Categories)
 	return m, err
 }
 
@@ -78,8 +79,9 @@ func sampleField(f *sim.Final, field sim.DrawnField) fieldSample {
 }
 
 // draw returns the cells below their legend. Among categories, a cell with the value 0 is empty.
-func (s fieldSample) draw(name string, categories []sim.Category) ([]byte, error) {
+func (s fieldSample) draw(name string, meaning declared.Meaning, categories []sim.Category) ([]byte, error) {
 	colours := newValueColours()
+	colours.Meaning = meaning
 	colours.named = categories
 	for _, v := range s.values {
 		colours.include(v)
@@ -97,7 +99,7 @@ func (s fieldSample) draw(name string, categories []sim.Category) ([]byte, error
 		return nil, fmt.Errorf("drawing field %s: %w", name, err)
 	}
 	legend := legendLines{x: 10, y: 18}
-	colours.explain(&legend, name, "")
+	colours.explain(&legend, name)
 	top := legend.y + 10
 	height := max(min(fieldHeight, picture.Width*s.height/s.width), 10)
 	return fmt.Appendf(nil, `%s%s<image y="%d" width="%d" height="%d" style="image-rendering:pixelated" href="data:image/png;base64,%s"/></svg>`+"\n",

@@ -193,6 +193,9 @@ func (f *film) legend() string {
 	if f.Unit != "" {
 		name += " (" + f.Unit + ")"
 	}
+	if f.Doc != "" {
+		name += ": " + report.Shorten(f.Doc, 50)
+	}
 	svg := text(left-24, 0, `text-anchor="end"`, name) + text(left-6, 0, `text-anchor="end"`, "0") +
 		text(left+5*side+6, 0, "", report.Number(f.Max))
 	for i, ink := range loadInks() {

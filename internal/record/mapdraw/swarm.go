@@ -43,7 +43,7 @@ func Swarm(p *sim.Program, kind uint16, s *crowd.Snapshot, end sim.Time) (m repo
 		m.Bare = true
 		return m, nil
 	}
-	d := &swarmPicture{Snapshot: s, prog: p, colours: newAgentColours(p, s)}
+	d := &swarmPicture{Snapshot: s, prog: p, colours: newAgentColours(p, kind, s)}
 	d.choose()
 	var notes string
 	if p.Space.Dims == 3 {

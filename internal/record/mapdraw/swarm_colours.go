@@ -1,11 +1,13 @@
 package mapdraw
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/geo/crowd"
 	"github.com/simnode/simnode/internal/record/report"
 	"github.com/simnode/simnode/picture"
@@ -15,12 +17,15 @@ import (
 const (
 	// shades is the number of colours for a quantity.
 	shades = 16
+	// hues is the number of colours for an angle.
+	hues = 24
 	// wholeCategories is the number of whole values that the live view takes for categories.
 	wholeCategories = 6
 )
 
 // valueColours colours values by the rules of the live view, which web/src/map/styling.ts has.
 type valueColours struct {
+	declared.Meaning
 	// named holds the categories that the model has given to the values.
 	named []sim.Category
 	// areKinds is set if the values are the numbers of kinds.
@@ -48,12 +53,14 @@ type agentColours struct {
 	valueColours
 }
 
-func newAgentColours(p *sim.Program, s *crowd.Snapshot) agentColours {
+func newAgentColours(p *sim.Program, kind uint16, s *crowd.Snapshot) agentColours {
 	c := agentColours{Snapshot: s, valueColours: newValueColours()}
 	c.areKinds = len(s.Attributes) == 0
 	attribute := "kind"
 	if !c.areKinds {
 		attribute = s.Attributes[0].Name
+		c.Meaning = p.Legend(kind).Meanings[attribute]
+		c.Unit = cmp.Or(c.Unit, s.Attributes[0].Unit)
 	}
 	for _, a := range p.NamedAttributes() {
 		if strings.EqualFold(a.Attribute, attribute) {
@@ -67,7 +74,7 @@ func newAgentColours(p *sim.Program, s *crowd.Snapshot) agentColours {
 }
 
 func (c valueColours) isCategorical() bool {
-	return c.areKinds || (c.whole && c.least >= 0 && c.most < wholeCategories)
+	return c.areKinds || (c.Unit == "" && c.whole && c.least >= 0 && c.most < wholeCategories)
 }
 
 func (c valueColours) isLogarithmic() bool {
@@ -93,6 +100,8 @@ func (c valueColours) ink(v float64) picture.Colour {
 			return picture.Border
 		}
 		return picture.Category(slices.Index(sim.Colours(), c.named[i].Colour))
+	case c.Turn > 0:
+		return picture.Angle(math.Round(hues*v/c.Turn) / hues)
 	case c.isCategorical():
 		return picture.Category(int(v))
 	case c.least == c.most:
@@ -120,14 +129,17 @@ func (c agentColours) legend() (svg string, height int) {
 		}
 	}
 	if !c.areKinds {
-		c.explain(&l, c.Attributes[0].Name, c.Attributes[0].Unit)
+		c.explain(&l, c.Attributes[0].Name)
 	}
 	return l.svg, l.y + 10
 }
 
 // explain adds the colours of a quantity to a legend.
-func (c valueColours) explain(l *legendLines, quantity, unit string) {
+func (c valueColours) explain(l *legendLines, quantity string) {
 	name := "colour: " + report.Shorten(quantity, 40)
+	if c.Doc != "" && len(c.named) == 0 {
+		name += " (" + report.Shorten(c.Doc, 70) + ")"
+	}
 	switch {
 	case c.least > c.most:
 		l.add(name + " has no values")
@@ -136,17 +148,22 @@ func (c valueColours) explain(l *legendLines, quantity, unit string) {
 		for _, n := range c.named {
 			l.add(report.Shorten(n.Name, 40), c.ink(n.Value))
 		}
+	case c.Turn > 0:
+		l.add(name)
+		for degrees := 0; degrees < 360; degrees += 45 {
+			l.add(fmt.Sprint(degrees, "°"), picture.Angle(float64(degrees)/360))
+		}
 	case c.isCategorical() || c.least == c.most:
 		l.add(name)
 		for i := range int(c.most-c.least) + 1 {
-			l.add(withUnit(c.least+float64(i), unit), c.ink(c.least+float64(i)))
+			l.add(withUnit(c.least+float64(i), c.Unit), c.ink(c.least+float64(i)))
 		}
 	default:
 		var inks []picture.Colour
 		for step := range shades {
 			inks = append(inks, shade(step))
 		}
-		high := withUnit(c.most, unit)
+		high := withUnit(c.most, c.Unit)
 		if c.isLogarithmic() {
 			high += ", logarithmic"
 		}

@@ -16,7 +16,18 @@ func drawSwarm(t *testing.T, dims int, s crowd.Snapshot) report.Map {
 	t.Helper()
 	space := sim.Space{Kind: sim.Torus, Dims: dims, Periodic: [3]bool{true, true, dims == 3},
 		Bounds: sim.Box{Max: sim.Vec{X: 1000, Y: 1000, Z: float64(dims-2) * 1000}}}
-	p := &sim.Program{Space: space, Kinds: []*sim.KindInfo{{Name: "cells"}}}
+	type cell struct {
+		Heading float64 `unit:"rad" doc:"where it <swims>"`
+	}
+	model := sim.Define(sim.Model{Name: "cells"}, func(b *sim.Builder, _ *sim.None) error {
+		b.SetLimits(sim.Limits{Lookahead: sim.Second, Range: 1})
+		sim.Add(sim.DefineKind[cell](b, "cells", ""), sim.Vec{}, cell{})
+		return nil
+	})
+	p, err := sim.NewProgram(model, new(sim.None), space, 1, sim.Time(sim.Minute))
+	if err != nil {
+		t.Fatal(err)
+	}
 	s.Kinds, s.Counts = []string{"alive", "<dead>"}, make([]int, 2)
 	for i, a := range s.Agents {
 		s.Agents[i].ID = uint64(i + 1)
@@ -89,16 +100,19 @@ func TestASliceShowsTheInsideOfABall(t *testing.T) {
 
 func TestAgentsHaveTheColoursOfTheLiveView(t *testing.T) {
 	for _, c := range []struct {
+		unit   string
 		values []float32
 		legend string
 		inks   []picture.Colour
 	}{
-		{[]float32{0, 2}, ">2 s<", []picture.Colour{picture.Category(0), picture.Category(2)}},
-		{[]float32{-1, 0.5, float32(math.NaN())}, ">to 0.5 s<", []picture.Colour{picture.Quantity(0), picture.Quantity(0.93), picture.None}},
-		{[]float32{1e30}, ">colour: age<", []picture.Colour{shade(shades / 2)}},
+		{"", []float32{0, 2}, ">2<", []picture.Colour{picture.Category(0), picture.Category(2)}},
+		{"s", []float32{0, 2}, ">to 2 s<", []picture.Colour{picture.Quantity(0), picture.Quantity(0.93)}},
+		{"s", []float32{-1, 0.5, float32(math.NaN())}, ">to 0.5 s<", []picture.Colour{picture.Quantity(0), picture.Quantity(0.93), picture.None}},
+		{"1", []float32{0, 1}, ">to 1<", []picture.Colour{picture.Quantity(0), picture.Quantity(0.93)}},
+		{"s", []float32{1e30}, ">colour: age<", []picture.Colour{shade(shades / 2)}},
 	} {
 		for _, dims := range []int{2, 3} {
-			s := crowd.Snapshot{Attributes: []crowd.Attribute{{Name: "age", Unit: "s"}}}
+			s := crowd.Snapshot{Attributes: []crowd.Attribute{{Name: "age", Unit: c.unit}}}
 			for i, v := range c.values {
 				s.Agents = append(s.Agents, crowd.Agent{At: sim.Vec{X: float64(i)}, Values: []float32{v}})
 			}
@@ -107,6 +121,21 @@ func TestAgentsHaveTheColoursOfTheLiveView(t *testing.T) {
 			for _, ink := range c.inks {
 				wantTexts(t, svg, ink.Stroke())
 			}
+		}
+	}
+}
+
+func TestOneDirectionHasOneColour(t *testing.T) {
+	s := crowd.Snapshot{Attributes: []crowd.Attribute{{Name: "Heading"}}}
+	for i, v := range []float32{-math.Pi, math.Pi, 3 * math.Pi} {
+		s.Agents = append(s.Agents, crowd.Agent{At: sim.Vec{X: float64(i)}, Values: []float32{v}})
+	}
+	svg := string(drawSwarm(t, 2, s).SVG)
+	wantTexts(t, svg, "Heading (where it &lt;swims&gt;)", ">180°<", picture.Angle(0.5).Fill())
+	for step := range hues {
+		ink := picture.Angle(float64(step) / hues)
+		if isUsed := strings.Contains(svg, ink.Stroke()); isUsed != (2*step == hues) {
+			t.Errorf("agents that head south have the colour of %d°: %t", 360*step/hues, isUsed)
 		}
 	}
 }

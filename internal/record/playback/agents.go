@@ -51,6 +51,23 @@ func (k *kind) defineHolder(holder sim.Kind[sim.None]) {
 	sim.Draw(holder, sim.Style[sim.None]{Colour: k.Style.Colour, Hidden: k.Style.Hidden})
 }
 
+// describeAgentUnits gives the attributes of agents the units with which they were recorded.
+func describeAgentUnits(b *sim.Builder, kinds []kind) {
+	described := map[string]bool{}
+	for _, k := range kinds {
+		if k.Agents == nil {
+			continue
+		}
+		for _, name := range k.Agents.Attributes {
+			key := strings.ToLower(name)
+			if k.Units[key] != "" && !described[key] {
+				described[key] = true
+				b.DescribeAttribute(name, k.Units[key], "")
+			}
+		}
+	}
+}
+
 // showAgents replaces the agents of a swarm with those of a snapshot.
 func (f *File) showAgents(m tracks.Move) error {
 	if f.agents[m.Kind] == nil {

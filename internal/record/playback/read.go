@@ -151,6 +151,7 @@ func (f *File) setUp(b *sim.Builder, _ *sim.None) error {
 			Hidden: s.Hidden,
 		})
 	}
+	describeAgentUnits(b, f.Kinds)
 	for _, a := range f.Named {
 		if name := among(all, a.Attribute); name != "" {
 			b.DrawCategories(name, a.Categories...)

@@ -7,7 +7,7 @@ import { IconButton } from "../parts/Icon";
 import type { Run } from "../run";
 import { filtered } from "./frame";
 import type { Scene } from "./scene";
-import { attributesOf } from "./styling";
+import { attributesOf, isEntity } from "./styling";
 import { isText, useValues } from "./values";
 
 const operators = {
@@ -63,10 +63,7 @@ function Condition({ run, text }: { run: Run; text: string }): JSX.Element {
 }
 
 function ConditionForm({ run }: { run: Run }): JSX.Element {
-  const attributes = attributesOf(
-    run.about.kinds.filter((kind) => !kind.tiles),
-    run.about.recording,
-  );
+  const attributes = attributesOf(run.about.kinds.filter(isEntity), run.about.recording);
   const [attribute, setAttribute] = useState(attributes[0] ?? "");
   const [chosen, setOperator] = useState("=");
   const [problem, setProblem] = useState("");

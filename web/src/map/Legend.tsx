@@ -13,9 +13,11 @@ import { flipName } from "./edges";
 import { FigureKeys } from "./FigureKeys";
 import { Filter } from "./Filter";
 import { loadInks } from "./loads";
+import { docOf, type Meaning, noMeaning, plain, titleOf } from "./meaning";
 import type { Scene } from "./scene";
-import { circle, shapeOf, square } from "./shapes";
-import { attributesOf, palette, plain, type Scale, shades } from "./styling";
+import { shapeOf, square } from "./shapes";
+import { attributesOf, evenShades, isEntity, isListed, palette, type Scale } from "./styling";
+import { coloursOnMap, isShaped, shapeOfScale, shapeOnMap, Swatch } from "./Swatch";
 
 const layerNames: Record<Layer, string> = {
   regions: "Regions and their load",
@@ -28,11 +30,10 @@ const layerNames: Record<Layer, string> = {
 export function Legend({ scene }: { scene: Scene }) {
   const { run, styling, frame } = scene;
   const { page, about } = run;
-  const colours = palette(page.dark);
   const used = (scales: (Scale | undefined)[]) => [...new Set(scales.filter((s, k): s is Scale => !!s && !s.empty && !s.ofAgentKinds && scene.shown(k)))];
-  const shape = (k: number) => (about.kinds[k].side_m ? square : shapeOf(styling.ranks[k], scene.moving[k]));
-  const stops = (k: number) => scene.moving[k] && scene.standing[k] && !about.kinds[k].side_m && !about.kinds[k].field;
-  const colour = (k: number) => (!about.kinds[k].field && !about.kinds[k].agent_kinds && colours[styling.kindColours[k]]) || grey;
+  const shape = (k: number) => shapeOnMap(scene, k);
+  const stops = (k: number) => scene.moving[k] && scene.standing[k] && isShaped(scene, k);
+  const colour = (k: number) => coloursOnMap(scene, k);
   const box = useRef<HTMLDetailsElement>(null);
   useEffect(() => {
     const legend = box.current!;
@@ -46,9 +47,9 @@ export function Legend({ scene }: { scene: Scene }) {
   return (
     <details class="legend" ref={box} open={scene.legendOpen} onToggle={(e) => ((scene.legendOpen = e.currentTarget.open), page.changed())}>
       <summary>Legend{page.address.where.length > 0 && " (filtered)"}</summary>
-      {about.kinds.map((kind, k) => (!kind.tiles || kind.field) && !(about.recording && kind.hidden) && (
+      {about.kinds.map((kind, k) => isListed(kind) && !(about.recording && kind.hidden) && (
         <>
-          <Check checked={scene.shown(k)} title={kind.doc} onChange={() => page.set({ flipped: toggled(page.address.flipped, kind.name) })}>
+          <Check checked={scene.shown(k)} title={docOf(kind)} onChange={() => page.set({ flipped: toggled(page.address.flipped, kind.name) })}>
             <Swatch shape={shape(k)} colour={colour(k)} />
             <span class="grow">{kind.name}</span>
             <span class="muted">{frame && formatNumber(kind.field?.cells ?? frame.header.kinds[k])}</span>
@@ -73,12 +74,12 @@ export function Legend({ scene }: { scene: Scene }) {
           <span class="grow">terrain</span>
         </Check>
       )}
-      {dense && <Ramp title={`${dots} in a cell (log scale)`} least={1} most={scene.density?.most ?? 1} dark={page.dark} />}
+      {dense && <Ramp name={`${dots} in a cell`} logarithmic least={1} most={scene.density?.most ?? 1} inks={inksAt(evenShades, page.dark)} />}
       {dense && <p class="muted">Zoom in to see single {dots.toLowerCase()}.</p>}
       {!dense && used(styling.colourScales).map((scale) => (
-        <ColourKey key={scale.attribute} run={run} scale={scale} shape={shape(styling.colourScales.indexOf(scale))} />
+        <ColourKey key={`${scale.attribute} ${scale.meaning.unit}`} run={run} scale={scale} shape={shapeOfScale(scene, styling.colourScales, scale)} />
       ))}
-      {!dense && used(styling.sizeScales).map((scale) => scale.least < scale.most && <SizeKey scale={scale} />)}
+      {!dense && used(styling.sizeScales).map((scale) => scale.least < scale.most && <SizeKey scale={scale} shape={shapeOfScale(scene, styling.sizeScales, scale)} />)}
       <Filter scene={scene} />
       <details>
         <summary>Colour, size and layers</summary>
@@ -96,7 +97,8 @@ export function Legend({ scene }: { scene: Scene }) {
 }
 
 /** AgentKinds names and counts the kinds of a swarm's agents, with their colours if they are drawn in those. */
-function AgentKinds({ scene: { run, styling, frame }, k, shape }: { scene: Scene; k: number; shape: number[] }) {
+function AgentKinds({ scene, k, shape }: { scene: Scene; k: number; shape: number[] }) {
+  const { run, styling, frame } = scene;
   const [names, scale] = [run.about.kinds[k].agent_kinds ?? [], styling.colourScales[k]];
   const coloured = scale?.ofAgentKinds && !frame?.density.length;
   if (names.length < 2 && !coloured) return null;
@@ -104,7 +106,7 @@ function AgentKinds({ scene: { run, styling, frame }, k, shape }: { scene: Scene
     <div class="key agent-kinds">
       {names.map((name, i) => (
         <div>
-          <Swatch shape={shape} colour={coloured ? palette(run.page.dark)[scale.paletteIndex(i)] : grey} />
+          <Swatch shape={shape} colour={coloured ? palette(run.page.dark)[scale.paletteIndex(i)] : coloursOnMap(scene, k)} />
           <span class="grow">{name}</span>
           <span class="muted">{frame?.header.agents && formatNumber(frame.header.agents[k][i])}</span>
         </div>
@@ -117,33 +119,35 @@ function AgentKinds({ scene: { run, styling, frame }, k, shape }: { scene: Scene
 function NetworkKey({ scene, n }: { scene: Scene; n: number }) {
   const { page, about } = scene.run;
   const [network, scale, shown] = [about.networks[n], scene.edges.scales[n], scene.networksShown[n]];
+  const inks = network.max ? loadInks(page.dark) : scale.empty ? [grey] : inksAt(scale.stops, page.dark);
   return (
     <>
       <Check checked={shown} title={`The edges of a network of ${formatNumber(network.nodes)} nodes`}
         onChange={() => page.set({ flipped: toggled(page.address.flipped, flipName(network)) })}>
-        <Stroke colour={grey} />
+        <Stroke colours={inks} />
         <span class="grow">{network.name}</span>
         <span class="muted">{formatNumber(network.edges)}</span>
       </Check>
       {shown && scene.frame?.header.edges?.[n].too_many && <p class="muted">Zoom in to see the edges.</p>}
-      {shown && scene.edges.anyBroken[n] && <div class="key"><Stroke colour={alarm} dashes="6 4" /> {network.max ? "closed" : "broken"}</div>}
-      {shown && network.max > 0 && <Ramp title={scale.attribute} least={0} most={network.max} dark={page.dark} inks={loadInks(page.dark)} />}
+      {shown && scene.edges.anyBroken[n] && <div class="key"><Stroke colours={[alarm]} dashes="6 4" /> {network.max ? "closed" : "broken"}</div>}
+      {shown && network.max > 0 && <Ramp name={scale.attribute} meaning={scale.meaning} least={0} most={network.max} inks={inks.flatMap((ink) => Array<string>(8).fill(ink))} />}
       {shown && network.max > 0 && about.recording && scene.frame?.edges[n]?.forwards.every(Number.isNaN) && (
         <p class="muted">No load is recorded for this time.{about.iterations && " Only the last iteration has loads."}</p>
       )}
-      {shown && !network.max && !scale.empty && <Ramp title={scale.attribute} least={scale.least} most={scale.most} dark={page.dark} />}
+      {shown && !network.max && !scale.empty && <ScaleRamp scale={scale} dark={page.dark} />}
     </>
   );
 }
 
-function Stroke({ colour, dashes }: { colour: string; dashes?: string }) {
-  return <svg class="swatch" viewBox="0 0 16 16" aria-hidden="true"><path d="M0 8h16" stroke={colour} stroke-width="3" stroke-dasharray={dashes} /></svg>;
+function Stroke({ colours, dashes }: { colours: string[]; dashes?: string }) {
+  const part = (colour: string, i: number) => <path d={`M${(16 * i) / colours.length} 8H16`} stroke={colour} stroke-width="3" stroke-dasharray={dashes} />;
+  return <svg class="swatch" viewBox="0 0 16 16" aria-hidden="true">{colours.map(part)}</svg>;
 }
 
 function AttributeChoice({ run, what, label, alike }: { run: Run; what: "colour" | "size"; label: string; alike: string }) {
   const { kinds, named } = run.about;
   const isAmount = (name: string) => !kinds.some((kind) => kind.texts?.includes(name)) && !named.some((n) => plain(n.attribute) === plain(name));
-  const attributes = attributesOf(kinds, run.about.recording).filter((name) => name !== "kind" && (what === "colour" || isAmount(name)));
+  const attributes = attributesOf(kinds.filter(isEntity), run.about.recording).filter((name) => name !== "kind" && (what === "colour" || isAmount(name)));
   return (
     <label class="choice">
       <span>{label}</span>
@@ -156,10 +160,6 @@ function AttributeChoice({ run, what, label, alike }: { run: Run; what: "colour"
   );
 }
 
-function Swatch({ shape, colour, size = 1 }: { shape: number[]; colour: string; size?: number }) {
-  return <svg class="swatch" viewBox="-2 -2 4 4" aria-hidden="true"><polygon points={shape.map((v) => v * size).join(" ")} fill={colour} /></svg>;
-}
-
 function ColourKey({ run, scale, shape }: { run: Run; scale: Scale; shape: number[] }) {
   if (scale.named.length) {
     const colours = palette(run.page.dark);
@@ -168,13 +168,10 @@ function ColourKey({ run, scale, shape }: { run: Run; scale: Scale; shape: numbe
     const listed = greys.length > 1 ? [...scale.named.filter((c) => !greys.includes(c)), { value: NaN, name: "(other)" }] : scale.named;
     return <div class="key">{scale.attribute}<div class="categories">{listed.map(({ value, name }) => entry(value, name))}</div></div>;
   }
-  if (!scale.categorical) {
-    const title = scale.attribute + (scale.logarithmic ? " (log scale)" : "");
-    return <Ramp title={title} least={scale.least} most={scale.most} dark={run.page.dark} first={scale.firstShade} />;
-  }
+  if (!scale.categorical) return <ScaleRamp scale={scale} dark={run.page.dark} />;
   return (
     <div class="key">
-      {scale.attribute}
+      <Title name={scale.attribute} meaning={scale.meaning} />
       <div class="categories">{scale.examples.map((_, value) => <Category key={value} run={run} scale={scale} shape={shape} value={value} />)}</div>
     </div>
   );
@@ -190,19 +187,39 @@ function Category({ run, scale, shape, value }: { run: Run; scale: Scale; shape:
   return <span><Swatch shape={shape} colour={categories[value]} size={1.1} />{name.current ?? value}</span>;
 }
 
-/** Ramp shows the shades of the palette from first on, or else inks. */
-function Ramp({ title, least, most, dark, first = 0, inks }: { title: string; least: number; most: number; dark: boolean; first?: number; inks?: string[] }) {
-  const stops = inks?.flatMap((ink) => Array<string>(8).fill(ink)) ?? palette(dark).slice(first, first + shades).filter((_, i) => i % 7 === 0);
+function inksAt(indices: number[], dark: boolean): string[] {
+  const colours = palette(dark);
+  return indices.map((i) => colours[i]);
+}
+
+/** Title names a scale, with its unit and its meaning. */
+function Title({ name, meaning, logarithmic }: { name: string; meaning: Meaning; logarithmic?: boolean }) {
+  return <>{titleOf(name, meaning, logarithmic)}{meaning.doc && <div class="meaning muted">{meaning.doc}</div>}</>;
+}
+
+/** ScaleRamp has a single colour while the scale has a single value. */
+function ScaleRamp({ scale, dark }: { scale: Scale; dark: boolean }) {
+  const { attribute, meaning, logarithmic, least, most } = scale;
+  const stops = least === most && !meaning.turn ? [least, most].map((value) => scale.paletteIndex(value)) : scale.stops;
+  return <Ramp name={attribute} meaning={meaning} logarithmic={logarithmic} least={least} most={most} inks={inksAt(stops, dark)} />;
+}
+
+/** Ramp shows inks from least to most, or round a full turn. */
+function Ramp({ name, meaning = noMeaning, logarithmic, least, most, inks }: {
+  name: string; meaning?: Meaning; logarithmic?: boolean; least: number; most: number; inks: string[];
+}) {
+  const ends = [Math.abs(least) < 1e-4 * most && !Number.isInteger(least) ? 0 : least, most].map(formatShort);
+  const marks = meaning.turn ? ["0°", "90°", "180°", "270°", "360°"] : least === most ? [`all ${ends[0]}`] : ends;
   return (
     <div class="key">
-      {title}
-      <div class="ramp" style={{ background: `linear-gradient(to right, ${stops})` }} />
-      <div class="ends muted"><span>{formatShort(Math.abs(least) < 1e-4 * most && !Number.isInteger(least) ? 0 : least)}</span><span>{formatShort(most)}</span></div>
+      <Title name={name} meaning={meaning} logarithmic={logarithmic} />
+      <div class="ramp" style={{ background: `linear-gradient(to right, ${inks})` }} />
+      <div class={meaning.turn ? "ends quarters muted" : "ends muted"}>{marks.map((mark) => <span>{mark}</span>)}</div>
     </div>
   );
 }
 
-function SizeKey({ scale }: { scale: Scale }) {
-  const end = (value: number) => <span><Swatch shape={circle} colour={grey} size={0.8 * scale.sizeFactor(value)} />{formatShort(value)}</span>;
-  return <div class="key">{scale.attribute}<div class="ends muted">{end(scale.least)}{end(scale.most)}</div></div>;
+function SizeKey({ scale, shape }: { scale: Scale; shape: number[] }) {
+  const end = (value: number) => <span><Swatch shape={shape} colour={grey} size={(0.8 * scale.sizeFactor(value)) / Math.max(...shape)} />{formatShort(value)}</span>;
+  return <div class="key"><Title name={scale.attribute} meaning={{ ...scale.meaning, turn: 0 }} /><div class="ends muted">{end(scale.least)}{end(scale.most)}</div></div>;
 }

@@ -3,7 +3,7 @@ import { isAgent, ownID } from "../agents";
 import type { Entity } from "../answers";
 import { query } from "../client";
 import { useFeed } from "../feed";
-import { formatDistance, formatNumber, nameOf, roundDown } from "../format";
+import { formatDistance, nameOf, roundDown } from "../format";
 import { IconButton } from "../parts/Icon";
 import { savePicture } from "../parts/picture";
 import type { Run } from "../run";
@@ -84,13 +84,13 @@ function Tip({ scene, id, at }: { scene: Scene; id: string; at: [number, number]
   const i = frame?.indexOf(id) ?? -1;
   if (!frame || i < 0) return null;
   const [k, cell] = [frame.kind[i], scene.cellAt(...at)];
-  const values = new Map([[styling.colourScales[k]?.attribute, frame.colour[i]], [styling.sizeScales[k]?.attribute, frame.size[i]]]);
-  const text = (name: string, value: number) => (name === styling.colourScales[k]?.attribute && styling.colourScales[k].nameOf(value)) || formatNumber(value);
+  const [colour, size] = [styling.colourScales[k], styling.sizeScales[k]];
+  const values = new Map([[colour, frame.colour[i]], [size?.attribute === colour?.attribute ? undefined : size, frame.size[i]]]);
   return (
     <div class="tip" role="tooltip" style={beside(scene, at)}>
       <b>{nameOf(answer ?? { id: isAgent(run.about, id) ? ownID(id) : id, kind: run.about.kinds[k].name })}</b>
       {cell && <div>{cell.join(" ")}</div>}
-      {[...values].map(([name, value]) => name && Number.isFinite(value) && <div>{name} {text(name, value)}</div>)}
+      {[...values].map(([scale, value]) => scale && Number.isFinite(value) && <div>{scale.attribute} {scale.textOf(value)}</div>)}
     </div>
   );
 }

@@ -39,7 +39,7 @@ export class EdgeLayer {
 
   resetScales(): void {
     this.scales = this.networks.map(
-      ({ value, unit }) => new Scale(unit ? `${value} (${unit})` : value, true),
+      ({ value, unit, doc = "" }) => new Scale(value, { unit: unit || "1", doc, turn: 0 }, true),
     );
   }
 

@@ -289,8 +289,8 @@ export class Scene {
     const { frame } = this;
     const i = frame ? this.dots.cellAt(frame, left, top) : -1;
     if (!frame || i < 0) return undefined;
-    const { name, field } = this.run.about.kinds[frame.kind[i]];
-    return [name, field?.categories.find((c) => Math.fround(c.value) === frame.colour[i])?.name ?? formatNumber(frame.colour[i])];
+    const { name } = this.run.about.kinds[frame.kind[i]];
+    return [name, this.styling.colourScales[frame.kind[i]]?.textOf(frame.colour[i]) ?? formatNumber(frame.colour[i])];
   }
 
   within([x0, y0, x1, y1]: Box): number[] {
@@ -401,6 +401,7 @@ export class Scene {
       const started = this.frame?.header.time.s === 0 && frame.header.time.s > 0;
       if (started || colour !== this.styling.colour || size !== this.styling.size) this.styling = new Styling(run.about.kinds, colour, size, run.about.named);
       if (started) this.edges.resetScales();
+      if (started) this.standing.length = 0;
       const jumped = run.state.phase === "moving" || frame.header.heights !== this.frame?.header.heights;
       this.frame = frame;
       this.edges.take(frame);
@@ -435,7 +436,9 @@ export class Scene {
     this.ahead = this.clock.ahead(this.run.state, wall());
     const p = this.projection;
     if (this.solid) this.solid.dots.camera = this.camera!;
+    const { few } = this.dots;
     if (this.frame) this.dots.place(this.frame, this.ahead, p);
+    if (few !== this.dots.few) this.run.page.changed(); // the legend shows other symbols
     return p;
   }
 

@@ -1,16 +1,25 @@
 // From attributes to colours and sizes.
 import type { Category, Kind, Named } from "../answers";
-import { categories, colourNames, grey, mix, theme, viridis } from "../colours";
+import { categories, colourNames, cyclic, grey, mix, theme, viridis } from "../colours";
 import type { Frame } from "./frame";
+import { type Meaning, meaningOf, noMeaning, plain, shareOfTurn, valueText } from "./meaning";
 
-/** A palette has so many shades of viridis, then the categories, then grey, then as many pale shades. */
+/** A palette has so many shades of viridis, then the categories, then grey, then as many pale shades, then the hues of angles, full and pale. */
 export const shades = 64;
 const noValue = shades + categories.length;
 const firstPale = noValue + 1;
+const hues = 48;
+const firstHue = firstPale + shades;
+const paletteSize = firstHue + 2 * hues;
+
+/** evenShades span viridis. */
+export const evenShades = Array.from({ length: 10 }, (_, i) => 7 * i);
 
 export function palette(dark: boolean): string[] {
   const full = Array.from({ length: shades }, (_, i) => viridis(i / (shades - 1), dark));
-  return [...full, ...categories, grey, ...full.map((colour) => mix(colour, theme(dark).inside, 0.68))];
+  const round = Array.from({ length: hues }, (_, i) => cyclic(i / hues));
+  const pale = (colour: string) => mix(colour, theme(dark).inside, 0.68);
+  return [...full, ...categories, grey, ...full.map(pale), ...round, ...round.map(pale)];
 }
 
 /** Scale is the range of an attribute. It only grows, so that a colour keeps its meaning from frame to frame. */
@@ -30,7 +39,7 @@ export class Scale {
   ofAgentKinds = false;
 
   /** A continuous scale has no categories, even if all its values are whole numbers. */
-  constructor(readonly attribute: string, continuous = false) {
+  constructor(readonly attribute: string, public meaning: Meaning = noMeaning, continuous = false) {
     this.whole = !continuous;
   }
 
@@ -38,14 +47,14 @@ export class Scale {
     return this.least > this.most;
   }
 
-  /** categorical is true of flags, sides, states and the like. */
+  /** categorical is true of flags, sides, states and the like. What has a unit is a quantity. */
   get categorical(): boolean {
-    return !this.pale && this.whole && this.least >= 0 && this.most < categories.length;
+    return !this.pale && !this.meaning.unit && this.whole && this.least >= 0 && this.most < categories.length;
   }
 
   /** logarithmic is true of counts that span many powers of ten. */
   get logarithmic(): boolean {
-    return this.whole && this.least >= 0 && this.most > 1e5 && this.most > 1e3 * this.least;
+    return !this.meaning.turn && this.whole && this.least >= 0 && this.most > 1e5 && this.most > 1e3 * this.least;
   }
 
   add(value: number): void {
@@ -73,6 +82,11 @@ export class Scale {
     return this.named.find((c) => Math.fround(c.value) === value)?.name ?? unnamed;
   }
 
+  /** textOf writes a value as the legend does. */
+  textOf(value: number): string {
+    return this.nameOf(value) ?? valueText(value, this.meaning);
+  }
+
   /** addTexts gives new texts the colours that are left, and then grey. */
   addTexts(texts: Record<string, string>): void {
     for (const [key, text] of Object.entries(texts)) {
@@ -85,19 +99,27 @@ export class Scale {
   paletteIndex(value: number): number {
     if (!Number.isFinite(value)) return noValue;
     if (this.named.length) return shades + colourNames.indexOf(this.named.find((c) => Math.fround(c.value) === value)?.colour ?? "grey");
+    if (this.meaning.turn) return this.firstShade + (Math.round(shareOfTurn(value, this.meaning.turn) * hues) % hues);
     if (this.categorical) return shades + value;
     const share = this.logarithmic ? Math.log1p(value - this.least) / Math.log1p(this.most - this.least) : this.share(value);
     return this.firstShade + Math.round(share * (shades - 1));
   }
 
-  get firstShade(): number {
+  /** stops are palette indices, evenly spaced from one end of the scale to the other. */
+  get stops(): number[] {
+    const steps = this.meaning.turn ? Array.from({ length: 9 }, (_, i) => ((i * hues) / 8) % hues) : evenShades;
+    return steps.map((step) => this.firstShade + step);
+  }
+
+  private get firstShade(): number {
+    if (this.meaning.turn) return firstHue + (this.pale ? hues : 0);
     return this.pale ? firstPale : 0;
   }
 }
 
 /** Styling has the colour and size of each entity of the last frame. */
 export class Styling {
-  /** colourScales and sizeScales are by kind; kinds that show the same attribute share a scale. */
+  /** colourScales and sizeScales are by kind; kinds that show the same attribute in the same unit share a scale. */
   readonly colourScales: (Scale | undefined)[];
   readonly sizeScales: (Scale | undefined)[];
   /** kindColours are the palette indices of the kinds that show no attribute. */
@@ -107,6 +129,8 @@ export class Styling {
   /** colours are palette indices, and sizes are factors. */
   colours = new Uint8Array();
   sizes = new Float32Array();
+  /** inks has a flag for each kind and palette index that occur together in the last frame. */
+  private inks = new Uint8Array();
 
   constructor(private readonly kinds: Kind[], readonly colour: string, readonly size: string, named: Named[]) {
     const ranked = kinds.toSorted((a, b) => Number(a.hidden || a.tiles) - Number(b.hidden || b.tiles));
@@ -129,11 +153,13 @@ export class Styling {
     const byAttribute = colourScales.some((scale) => scale && !scale.empty && !scale.pale);
     this.kindColours = this.ranks.map((rank) => (byAttribute ? noValue : shades + (rank % categories.length)));
     const [colours, sizes] = [new Uint8Array(count), new Float32Array(count)];
+    const inks = new Uint8Array(this.kinds.length * paletteSize);
     const noted = new Uint32Array(colourScales.length * categories.length);
     for (let i = 0; i < count; i++) {
       const byColour = colourScales[kind[i]];
       const bySize = sizeScales[kind[i]];
       colours[i] = byColour ? byColour.paletteIndex(colour[i]) : this.kindColours[kind[i]];
+      inks[kind[i] * paletteSize + colours[i]] = 1;
       sizes[i] = bySize && Number.isFinite(size[i]) ? bySize.sizeFactor(size[i]) : 1;
       const category = colours[i] - shades;
       if (byColour && category >= 0 && colours[i] < noValue && !noted[kind[i] * categories.length + category]++) {
@@ -141,6 +167,13 @@ export class Styling {
       }
     }
     [this.colours, this.sizes] = [colours, sizes];
+    this.inks = inks;
+  }
+
+  /** inksOf returns the palette indices that a kind has in the last frame, or would have if it shows no attribute. */
+  inksOf(kind: number): number[] {
+    if (!this.colourScales[kind]) return [this.kindColours[kind] ?? noValue];
+    return [...this.inks.subarray(kind * paletteSize, (kind + 1) * paletteSize).entries()].filter(([, used]) => used).map(([ink]) => ink);
   }
 
   /** categoryColour is that of an entity of the frame, if it stands for a category that has a name, such as its side. */
@@ -150,12 +183,15 @@ export class Styling {
 }
 
 /** fieldScale is that of a field's values, which are shown whatever attribute has been chosen. */
-function fieldScale({ name, field }: Kind): Scale | undefined {
-  return field && Object.assign(new Scale(name), { named: field.categories });
+function fieldScale(kind: Kind): Scale | undefined {
+  return kind.field && Object.assign(new Scale(kind.name, meaningOf(kind, "value")), { named: kind.field.categories });
 }
 
-/** plain is the name of an attribute without what the server ignores. */
-export const plain = (attribute: string): string => attribute.toLowerCase().replace(/^public\./, "");
+/** isEntity is false of the kinds that only the engine needs, and of fields. Their attributes are not offered. */
+export const isEntity = (kind: Kind): boolean => !kind.tiles && !kind.internal;
+
+/** isListed says whether the legend and the list of kinds have a kind. */
+export const isListed = (kind: Kind): boolean => isEntity(kind) || !!kind.field;
 
 /** attributesOf lists the numbers and texts of kinds, those of parts last. A recording has no regions. */
 export function attributesOf(kinds: Kind[], recording = false): string[] {
@@ -174,9 +210,14 @@ function scales(kinds: Kind[], choice: string, styled: (kind: Kind) => string, n
       const categories = kind.agent_kinds.map((name, value) => ({ value, name, colour: colourNames[agentKinds++ % (colourNames.length - 1)] }));
       return Object.assign(new Scale("kind"), { named: categories, ofAgentKinds: true });
     }
-    if (!name || kind.tiles) return undefined;
+    if (!name || !isEntity(kind)) return undefined;
     const { attribute = name, categories = [] } = named?.find((n) => plain(n.attribute) === plain(name)) ?? {};
-    if (!byName.has(attribute)) byName.set(attribute, Object.assign(new Scale(attribute), { named: categories, ofTexts: !!kind.texts?.includes(name) }));
-    return byName.get(attribute);
+    const meaning = meaningOf(kind, name);
+    const key = JSON.stringify([attribute, categories.length ? "" : meaning.unit]);
+    const scale = byName.get(key) ?? Object.assign(new Scale(attribute, meaning), { named: categories, ofTexts: !!kind.texts?.includes(name) });
+    byName.set(key, scale);
+    // What is true of only one kind would mislead about the others.
+    if (scale.meaning.doc !== meaning.doc) scale.meaning = { ...meaning, doc: "" };
+    return scale;
   });
 }

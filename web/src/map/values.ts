@@ -4,7 +4,7 @@ import type { Entity } from "../answers";
 import { query } from "../client";
 import type { Run } from "../run";
 import { Frame } from "./frame";
-import { plain } from "./styling";
+import { engineUnits, plain } from "./meaning";
 
 /** names are those of the values that entities have at present, and of all categories. texts are those that entities have. */
 export interface Values {
@@ -14,17 +14,6 @@ export interface Values {
 }
 
 const mostNames = 12;
-const engineUnits = new Map(
-  Object.entries({
-    x: "m",
-    y: "m",
-    z: "m",
-    altitude: "m",
-    speed: "m/s",
-    longitude: "deg",
-    latitude: "deg",
-  }),
-);
 
 export const isText = (run: Run, attribute: string): boolean =>
   run.about.kinds.some((kind) => kind.texts?.includes(attribute));

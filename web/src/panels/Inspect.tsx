@@ -3,7 +3,9 @@ import type { Entity } from "../answers";
 import { query } from "../client";
 import { useFeed } from "../feed";
 import { formatDistance, formatDuration, nameOf } from "../format";
+import { docOf } from "../map/meaning";
 import type { Scene } from "../map/scene";
+import { isListed } from "../map/styling";
 import { Section } from "../parts/controls";
 import type { Run } from "../run";
 import { EntityCard } from "./EntityCard";
@@ -79,7 +81,7 @@ function Overview({ run }: { run: Run }) {
       <h2>This run</h2>
       <dl class="fields">{facts.map(([name, value]) => <><dt>{name}</dt><dd>{value}</dd></>)}</dl>
       <h2>Kinds of entities</h2>
-      <dl class="fields">{about.kinds.map((kind) => <><dt>{kind.name}</dt><dd>{kind.doc}</dd></>)}</dl>
+      <dl class="fields">{about.kinds.filter(isListed).map((kind) => <><dt>{kind.name}</dt><dd>{docOf(kind)}</dd></>)}</dl>
     </>
   );
 }

@@ -51,7 +51,7 @@ func addConvergence(p *planning) *convergence {
 	v := &convergence{plans: p}
 	v.judges = sim.DefineKind[judge](t.builder, t.Name+".judge",
 		"decides whether the routes have converged")
-	sim.Draw(v.judges, sim.Style[judge]{Hidden: true})
+	sim.Draw(v.judges, sim.Style[judge]{Internal: true})
 	v.submit = defineEvent(t, v.judges, "submit", sim.Interaction, v.takeSavings)
 	v.decide = defineEvent(t, p.planners, "decide", sim.Interaction, v.takeDecision)
 	v.gaps = sim.DefineLabeledSample(t.builder, t.Name+".gap_by_iteration", "",

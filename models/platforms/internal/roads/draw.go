@@ -11,13 +11,14 @@ import (
 func (t *Traffic) Draw(net *sim.Network, linkOf []int32) {
 	t.describeIterations()
 	sim.Draw(t.junctions, sim.Style[junction]{
-		Hidden: true,
+		Internal: true,
 		Label: func(id sim.EntityID, _ *junction) string {
 			return t.Network.Junctions[t.junctionOf(id)].Name
 		},
 	})
 	sim.DrawEdges(net, t.junctions, sim.EdgeStyle[junction]{
 		Name:   "load",
+		Doc:    t.loadDoc(),
 		Max:    1,
 		Entity: func(a sim.Arc) sim.EntityID { return t.entityOf(t.links[linkOf[a.Edge]].to) },
 		Value: func(a sim.Arc, s *junction) float64 {
@@ -33,6 +34,7 @@ func (t *Traffic) Draw(net *sim.Network, linkOf []int32) {
 		all := t.tallies(f)
 		return sim.EdgeHistory{
 			Name:      "load",
+			Doc:       t.loadDoc(),
 			Start:     t.startOf(int32(t.Iterations - 1)),
 			Every:     t.Interval,
 			Intervals: all.intervals,
@@ -40,6 +42,14 @@ func (t *Traffic) Draw(net *sim.Network, linkOf []int32) {
 		}
 	})
 	t.builder.File(t.FileName("_links.geojson"), linkFile{t}.write)
+}
+
+// loadDoc says in a legend what linkSet.load returns.
+func (t *Traffic) loadDoc() string {
+	if t.HasQueues() {
+		return "share of the road that its queue fills"
+	}
+	return "share of the road's capacity that is used"
 }
 
 // setLoads sets the mean load of a link in each interval with traffic.

@@ -98,7 +98,7 @@ func (t *Traffic) joinEnding() {
 func (e *Ending) addCounter(t *Traffic) {
 	kind := sim.DefineKind[tripCounter](t.builder, t.Name+".counter",
 		"counts the trips that have ended, to know when the run is over")
-	sim.Draw(kind, sim.Style[tripCounter]{Hidden: true})
+	sim.Draw(kind, sim.Style[tripCounter]{Internal: true})
 	e.ended = defineEvent(t, kind, "trips_ended", sim.Interaction,
 		func(_ *sim.Context, s *tripCounter, trips int32) { s.Ended += int64(trips) })
 	e.stop = defineEvent(t, kind, "end_run", sim.Statistics,

@@ -70,7 +70,7 @@ func (p *planning) addPlanners() {
 	p.planners = sim.DefineKind[planner](b, t.Name+".planner",
 		"chooses routes based on the travel times of the last iteration")
 	p.plannerEnds = sim.Project(p.planners, p.endOfPlanner)
-	sim.Draw(p.planners, sim.Style[planner]{Hidden: true})
+	sim.Draw(p.planners, sim.Style[planner]{Internal: true})
 	t.closing = defineEvent(t, t.junctions, "close", sim.System, t.closeIteration)
 	p.remember = defineEvent(t, p.planners, "remember", sim.Interaction, p.takePlan)
 	p.nextTrip = defineEvent(t, p.planners, "plan", sim.Planned, p.sendNext)
