@@ -92,6 +92,16 @@ test("a swarm's heading has a cyclic scale, and its symbol is the speck of the m
     () => document.querySelector(".legend .check polygon").points.length === 4,
   );
   assert.doesNotMatch(await view.page.locator("aside").textContent(), /block|totals/);
+
+  await view.page.getByText("Filter", { exact: true }).click();
+  await view.choose("Attribute", "heading");
+  await view.page.getByRole("combobox", { name: "Comparison" }).selectOption("<");
+  await view.page.locator(".legend").getByLabel("Value").fill("181 deg");
+  await view.click("Add condition");
+  await view.page
+    .locator(".legend")
+    .getByText(/6,000 of 6,000/)
+    .waitFor();
 });
 
 for (const [file, text, time] of [

@@ -150,6 +150,7 @@ func (c valueColours) explain(l *legendLines, quantity string) {
 		}
 	case c.Turn > 0:
 		l.add(name)
+		l.newLine()
 		for degrees := 0; degrees < 360; degrees += 45 {
 			l.add(fmt.Sprint(degrees, "°"), picture.Angle(float64(degrees)/360))
 		}
@@ -178,13 +179,19 @@ type legendLines struct {
 	x, y int
 }
 
+func (l *legendLines) newLine() {
+	const margin, lineHeight = 10, 18
+	l.x = margin
+	l.y += lineHeight
+}
+
 // add adds a label after its colours.
 func (l *legendLines) add(label string, inks ...picture.Colour) {
 	const side, perLetter = 10, 7
-	const gap, lineHeight = 14, 18
+	const gap = 14
 	width := len(inks)*side + 5 + perLetter*len([]rune(label))
 	if l.x+width > picture.Width {
-		l.x, l.y = 10, l.y+lineHeight
+		l.newLine()
 	}
 	for i, ink := range inks {
 		l.svg += fmt.Sprintf(`<rect x="%d" y="%d" width="%d" height="%[3]d" %s/>`, l.x+i*side, l.y-side, side, ink.Fill())
