@@ -39,7 +39,7 @@ func (e *Env) checkCommand() *cobra.Command {
 resumes. Compares what every handler does: what it sends, publishes and records, and the resulting state. If the
 runs differ, reports the first event at which they diverge and, if further runs can identify it, the cause. A final
 run undoes and repeats its events, as speculation does. A difference there is a warning, unless the model allows
-speculation. Further runs warn of slips in a Go model, such as a label that changes a state, a rate that ignores the
+speculation. Further runs look for slips in a Go model, such as a label that changes a state, a rate that ignores the
 warm-up, or a fork tag without effect.
 
 The check writes no files, and takes several times as long as run: shorten a long scenario with --end.
