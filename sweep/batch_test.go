@@ -96,7 +96,8 @@ func TestFaultWithinABatchIsThatOfItsOwnRun(t *testing.T) {
 	}
 }
 
-func TestARowReachesTheLedgerAsItsWorkerHasEncodedIt(t *testing.T) {
+// Rows are decoded by a faster library than the one that encodes them.
+func TestRowsAreDecodedAsTheStandardLibraryDoes(t *testing.T) {
 	output := rapid.OneOf(rapid.Float64().AsAny(), rapid.Bool().AsAny(), rapid.Just[any](nil))
 	texts := rapid.SliceOfN(rapid.OneOf(rapid.String(), rapid.SampledFrom([]string{rowEnd, "\xff<\u2028\\"})), 0, 3)
 	rapid.Check(t, func(t *rapid.T) {

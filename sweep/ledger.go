@@ -16,6 +16,8 @@ import (
 	"sync"
 	"time"
 
+	fastjson "github.com/goccy/go-json"
+
 	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/base/stored"
@@ -131,7 +133,7 @@ func (l *fileLedger) load(name string) (sample *Row, err error) {
 			return
 		}
 		var r Row
-		if json.Unmarshal(data, &r) != nil || r.Error != "" || l.counted.rank(r, name, l.roundsSums) < 0 {
+		if fastjson.Unmarshal(data, &r) != nil || r.Error != "" || l.counted.rank(r, name, l.roundsSums) < 0 {
 			return
 		}
 		l.review.note(r)
@@ -233,7 +235,7 @@ func decodeRows(content []byte, point, from, to int) []Row {
 			r := &rows[n]
 			p, i, data, ok := decodeLine(lines[n])
 			isWanted := ok && p == point && from <= i && i < to
-			if !isWanted || json.Unmarshal(data, r) != nil || r.Replication != i || r.Point != p {
+			if !isWanted || fastjson.Unmarshal(data, r) != nil || r.Replication != i || r.Point != p {
 				r.Point = -1
 			}
 		}

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"time"
 
+	fastjson "github.com/goccy/go-json"
+
 	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/program/arithmetic"
@@ -333,7 +335,10 @@ func (s *Sweep) setOutputs(row *Row, r replicate.Result) {
 
 // decodeResults returns what it can decode, which is nothing for a model without results.
 func decodeResults(data json.RawMessage) (results map[string]any) {
-	_ = json.Unmarshal(data, &results) // A number beyond the range of floats loses only itself.
+	if fastjson.Unmarshal(data, &results) != nil {
+		results = nil
+		_ = json.Unmarshal(data, &results) // It goes on after a number beyond the range of floats.
+	}
 	return results
 }
 

@@ -3,10 +3,11 @@ package sweep
 import (
 	"bytes"
 	"cmp"
-	"encoding/json"
 	"maps"
 	"math/bits"
 	"slices"
+
+	fastjson "github.com/goccy/go-json"
 )
 
 // spansOf returns, by point, the spans in the files of a build, those of early replications first.
@@ -55,7 +56,7 @@ func (c *checker) sampleOf(point int, spans []span) (*Row, error) {
 		for line := range bytes.Lines(content) {
 			var r Row
 			p, _, data, ok := decodeLine(line)
-			if !ok || p != point || json.Unmarshal(data, &r) != nil || r.Error != "" {
+			if !ok || p != point || fastjson.Unmarshal(data, &r) != nil || r.Error != "" {
 				continue
 			}
 			if r.rank = l.counted.rank(r, s.name, l.roundsSums); r.rank < 0 || l.review.IsOutdated(r) {

@@ -8,6 +8,8 @@ import (
 	"io"
 	"time"
 
+	fastjson "github.com/goccy/go-json"
+
 	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/saved/tablestore"
 	"github.com/simnode/simnode/sim"
@@ -108,9 +110,9 @@ type reply struct {
 // rowEnd follows the row in an encoded reply.
 const rowEnd = `,"Wall":`
 
-// decodeReply also keeps the text of the row, which need not be encoded again.
+// decodeReply uses a faster library, since encoding/json makes a sweep of short runs a tenth dearer.
 func decodeReply(line []byte) (r reply, err error) {
-	err = json.Unmarshal(line, &r)
+	err = fastjson.Unmarshal(line, &r)
 	if end := bytes.LastIndex(line, []byte(rowEnd)); err == nil && end > len(workers.ReplyStart) {
 		r.Row.encoded = line[len(workers.ReplyStart):end]
 	}
