@@ -26,13 +26,13 @@ func TestKindsOfOneNameAreToldApartByTheirSwarms(t *testing.T) {
 	if _, err := node.Run(t.Context(), p, node.Options{Lens: lens}); err != nil {
 		t.Fatal(err)
 	}
-	for text, want := range map[string][]string{"dot 7": {"dots 7", "spots 7"}, "spots 7": {"spots 7"}} {
-		var labels []string
+	for text, want := range map[string][]string{"dot 7": {"dots", "spots"}, "spots 7": {"spots"}} {
+		var swarms []string
 		for _, b := range lookAt(t, lens, node.Question{Search: text}).Briefs {
-			labels = append(labels, b.Label)
+			swarms = append(swarms, p.Kinds[b.Kind].Name)
 		}
-		if !slices.Equal(labels, want) {
-			t.Errorf("%q finds %q, want %q", text, labels, want)
+		if !slices.Equal(swarms, want) {
+			t.Errorf("%q finds agents of %q, want %q", text, swarms, want)
 		}
 	}
 

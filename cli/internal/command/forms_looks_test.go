@@ -133,8 +133,9 @@ func (p resultsTab) shows(want sighting) {
 	want.mustBe(p.t, found.Count-len(others), e.Position[0], e.Position[1])
 
 	text := p.try("inspect", name).stdout
-	if !strings.HasPrefix(text, fmt.Sprint(want.kind, " ", want.id, " ")) ||
-		!strings.Contains(text, fmt.Sprintf("\nposition %.7g, ", e.Position[0])) {
+	isNamed := strings.HasPrefix(text, fmt.Sprint(want.kind, " ", want.id, " ")) ||
+		strings.HasPrefix(text, fmt.Sprintf("%s (%s, ID %d) ", e.Label, want.kind, want.id))
+	if !isNamed || !strings.Contains(text, fmt.Sprintf("\nposition %.7g, ", e.Position[0])) {
 		p.t.Errorf("expected %+v, but inspect says: %s", want, text)
 	}
 }

@@ -350,7 +350,7 @@ func TestTextOfAModelIsSafeForTerminals(t *testing.T) {
 	const evil = "a\x1b[2J\nb"
 	var out lockedBuffer
 	v := &jobView{Env: &Env{Console: Console{Stdout: &out}}, flags: &clientFlags{format: NewWord("FORMAT", "text")}}
-	lines := append(entityLines(&view.Entity{Brief: view.Brief{Label: evil}}), traceLines(&view.Trace{Events: []view.Traced{{Log: []string{evil}}}})...)
+	lines := append(entityLines(&view.Entity{Brief: view.Brief{Name: evil}}), traceLines(&view.Trace{Events: []view.Traced{{Log: []string{evil}}}})...)
 	if err := v.print(nil, lines); err != nil || strings.Count(out.String(), `a\x1b[2J\nb`) != 2 {
 		t.Errorf("%v: %q", err, out.String())
 	}
