@@ -251,7 +251,11 @@ func testRanks(t *testing.T, root string) {
 		first = start(t, append(args, "--name", "a")...)
 		var started struct{ Address string }
 		first.await(t, func() bool {
-			_ = json.NewDecoder(strings.NewReader(first.stderr())).Decode(&started)
+			for line := range strings.Lines(first.stderr()) { // The scenario's warnings come first, as text.
+				if strings.Contains(line, `"node started"`) {
+					_ = json.Unmarshal([]byte(line), &started)
+				}
+			}
 			return started.Address != ""
 		})
 		return first, start(t, append(args, "--name", "b", "--join", started.Address)...)
