@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
+	"sync/atomic"
 )
 
 const (
@@ -28,6 +29,9 @@ func CollectEarly(ctx context.Context) {
 	if os.Getenv("GOGC") != "" {
 		return
 	}
+	// A cleanup runs outside of any synctest bubble, from where it may not ask the bubble's context.
+	var isDone atomic.Bool
+	context.AfterFunc(ctx, func() { isDone.Store(true) })
 	var adjust func(was collector)
 	adjust = func(was collector) {
 		now := readCollector()
@@ -35,7 +39,7 @@ func CollectEarly(ctx context.Context) {
 			return
 		}
 		now.percent = usualGarbage
-		if ctx.Err() == nil {
+		if !isDone.Load() {
 			now.percent = min(garbagePercent(now.live, now.scanned), affordablePercent(was, now))
 			defer runtime.AddCleanup(new([64]byte), adjust, now) // runs after the next collection
 		}

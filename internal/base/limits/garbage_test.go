@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"runtime/metrics"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -34,11 +35,18 @@ func TestCollectEarlyLastsAsLongAsItsContext(t *testing.T) {
 			}
 		}
 	}
+	large := make([]byte, 256<<20)
 	ctx, cancel := context.WithCancel(t.Context())
 	CollectEarly(ctx)
-	large := make([]byte, 256<<20)
 	await(false)
 	cancel()
+	await(true)
+
+	synctest.Test(t, func(t *testing.T) {
+		runtime.GC() // so that the first adjustment sees the large heap
+		CollectEarly(t.Context())
+		_ = t.Context().Done() // makes a channel of the bubble
+	})
 	await(true)
 	runtime.KeepAlive(large)
 }
