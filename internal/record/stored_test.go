@@ -47,7 +47,7 @@ func storedStates() []storedState {
 		{release: "5e4d374", version: 28, places: true, values: true},
 		{release: "5e4d374", version: 48, places: true, values: true, live: true, rolled: true,
 			warmUp: true, tracks: true, timed: true},
-		{release: "unreleased", version: 49, places: true, values: true, live: true, rolled: true,
+		{release: "74165cf", version: 49, places: true, values: true, live: true, rolled: true,
 			warmUp: true, tracks: true, timed: true, parquet: true},
 	}
 }

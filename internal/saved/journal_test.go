@@ -134,7 +134,7 @@ func TestTheGovernorsBoundsDoNotFillTheJournal(t *testing.T) {
 }
 
 func TestAStoredJournalWithAGovernorOpens(t *testing.T) {
-	data, err := os.ReadFile("testdata/stored/unreleased/journal-3")
+	data, err := os.ReadFile("testdata/stored/fb6b626/journal-3")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -185,8 +185,8 @@ func TestStoredClustersResumeTheirJobs(t *testing.T) {
 	tier.Full(t)
 	names := []string{
 		"9c528e1/cluster", "b6332ff/cluster", "20e847e/cluster", "a9e026a/cluster",
-		"5e4d374/cluster", "unreleased/cluster", "unreleased/cluster-11", "unreleased/cluster-12",
-		"unreleased/cluster-13",
+		"5e4d374/cluster", "74165cf/cluster", "fb6b626/cluster-11", "df8868a/cluster-12",
+		"714b5c41/cluster-13",
 	}
 	eachStored(t, names, func(s storedData) {
 		flags := strings.Fields("--bind 127.0.0.1:0 --api 127.0.0.1:0 --job-nodes 2")

@@ -34,7 +34,7 @@ func reportState(s *State) string {
 func TestStoredStatesDecode(t *testing.T) {
 	for _, name := range []string{
 		"9c528e1/state-1", "b6332ff/state-2", "20e847e/state-6", "a9e026a/state-8", "5e4d374/state-9",
-		"unreleased/state-10", "unreleased/state-11", "unreleased/state-12", "unreleased/state-13",
+		"74165cf/state-10", "fb6b626/state-11", "df8868a/state-12", "714b5c41/state-13",
 	} {
 		path := filepath.Join("testdata", "stored", name)
 		data, err := os.ReadFile(path)

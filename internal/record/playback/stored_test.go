@@ -11,7 +11,7 @@ import (
 
 // The file is from frogPond in session/e2e, with record.track_agents at 20.
 func TestAStoredRecordingShowsTheAgentsOfSwarms(t *testing.T) {
-	f, err := playback.Open("testdata/stored/unreleased/recording-2.zip")
+	f, err := playback.Open("testdata/stored/fb6b626/recording-2.zip")
 	if err != nil {
 		t.Fatal(err)
 	}
