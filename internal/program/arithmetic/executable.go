@@ -100,7 +100,7 @@ func readPE(f *pe.File) (*executable, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The table of lines has no section here. It follows the other constants, and begins with a
+	// The table of lines has no section here. It lies among the other constants, and begins with a
 	// magic number and the sizes of an instruction and a pointer.
 	start := bytes.LastIndex(constants, []byte{0xf1, 0xff, 0xff, 0xff, 0, 0, instructionSize, 8})
 	if start < 0 {
@@ -110,7 +110,7 @@ func readPE(f *pe.File) (*executable, error) {
 		code:  code,
 		base:  header.ImageBase + uint64(text.VirtualAddress),
 		lines: lineTable{data: constants[start:]},
-		data:  []io.Reader{bytes.NewReader(constants[:start])},
+		data:  []io.Reader{bytes.NewReader(constants)},
 	}, nil
 }
 
