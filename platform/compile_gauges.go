@@ -97,13 +97,30 @@ func (s *setter) isMadeByAll() bool {
 	return s.isTimed && len(s.tests) == 0
 }
 
+// hasTooFewLabels reports whether the call's label has fewer values than its template has platforms.
+func (s *setter) hasTooFewLabels() bool {
+	platforms := s.template.count
+	if s.template.spawnedOften {
+		platforms = max(platforms, 2)
+	}
+	bounds := s.label.Bounds
+	return bounds != nil && bounds[1]-bounds[0]+1 < float64(platforms)
+}
+
 // checkSetters refuses a gauge at once if several platforms set one of its levels. If only the run
 // can tell, it makes the run check the platforms at its end.
 func (w *World) checkSetters(o *series) {
 	sure := map[uint64][]*template{}
 	for _, s := range o.setters {
 		t := s.template
-		if !s.isMadeByAll() || (o.labeled() && !s.label.Const) {
+		if !s.isMadeByAll() {
+			continue
+		}
+		if o.labeled() && !s.label.Const {
+			if s.hasTooFewLabels() {
+				o.refuseSharing(s)
+				return
+			}
 			continue
 		}
 		key := s.label.key(nil)
@@ -111,8 +128,7 @@ func (w *World) checkSetters(o *series) {
 			sure[key] = append(sure[key], t)
 		}
 		if t.count > 1 || t.spawnedOften || len(sure[key]) > 1 {
-			s.at.Warn(warning.Refused, o.sharingHelp(),
-				"several platforms set the gauge %s, and each replaces what the others have set", o.name)
+			o.refuseSharing(s)
 			return
 		}
 	}
@@ -127,6 +143,11 @@ func (w *World) checkSetters(o *series) {
 		s.template.setters = append(s.template.setters, s)
 	}
 	w.reviews = append(w.reviews, func(f *sim.Final) { w.reviewSetters(f, o) })
+}
+
+func (o *series) refuseSharing(s *setter) {
+	s.at.Warn(warning.Refused, o.sharingHelp(),
+		"several platforms set the gauge %s, and each replaces what the others have set", o.name)
 }
 
 // reviewSetters refuses a gauge if two of the platforms that exist at the end have set one level.
