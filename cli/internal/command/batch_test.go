@@ -107,7 +107,7 @@ func TestSubmitAndWatchWaitAndCanBeRepeated(t *testing.T) {
 func TestExitCodesOfARank(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
-	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 10 s\n"})
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 10 s\n", "random.yaml": "model: queue\nend: 1 h\n"})
 	rank := func(archive string, more ...string) []string {
 		return append([]string{"node", "--job", filepath.Join(dir, "s.yaml"), "--bind", "127.0.0.1:0", "--api", "127.0.0.1:0",
 			"--data", t.TempDir(), "--archive", filepath.Join(dir, archive)}, more...)
@@ -132,6 +132,7 @@ func TestExitCodesOfARank(t *testing.T) {
 	}{
 		{rank("a"), Done, filepath.Join(dir, "a", "results", "rows.csv")},
 		{rank("off", "--record", "off"), Done, filepath.Join(dir, "off", "results", "summary.json")},
+		{rank("f", "--job", filepath.Join(dir, "random.yaml")), Done, "simnode sweep " + filepath.Join(dir, "random.yaml")},
 		{rank("a", "--seed", "2"), BadUsage, "contains a run with a different scenario"},
 		{rank("b", "--set", "params.mode=panic"), Failed, "panic"},
 		{rank("c", "--set", "params.mode=results-error"), Failed, "no results today"},

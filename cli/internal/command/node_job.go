@@ -77,6 +77,9 @@ func (e *Env) rank(ctx context.Context, config server.Config, f *jobFlags, forma
 		return err
 	}
 	s, err := server.RunRank(ctx, config, f.Options, p.update)
+	if s != nil {
+		s.ScenarioFile = f.File
+	}
 	e.full = true // the output of a node is a log
 	if err = e.printSummary(s, err, format); errors.Is(err, ErrInterrupted) {
 		return fmt.Errorf("%w by simnode stop at %v; its results so far are written, and new ranks would continue from the last checkpoint", err, s.End)
