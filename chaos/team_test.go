@@ -175,6 +175,7 @@ func outrankedInRollback(setup time.Duration, more ...fault) scene {
 			sharing(jobs).settings(r, s)
 			s.jobs[1].at = 4 * time.Second
 			s.setup, s.config.HolderWait = setup, time.Hour
+			s.refusedAfter = 0 // which could end the job before the loss
 		},
 		plan: func(_ *stream, p *plan) {
 			loss := fault{kind: crash, a: sceneLeaders, at: 3900 * time.Millisecond, lasts: time.Second}
