@@ -14,7 +14,7 @@ import (
 //
 // deploy/version.sh reads this line. Helm, pip and the manual need copies, which go test -rewrite
 // writes.
-const Number = "1.3.0"
+const Number = "1.4.0"
 
 const module = "github.com/simnode/simnode"
 

@@ -23,7 +23,7 @@ from ._sweep_result import SweepResult
 from ._tables import Tables
 
 # Generated from internal/base/version.
-__version__ = "1.3.0"
+__version__ = "1.4.0"
 
 __all__ = [
     "Entities",

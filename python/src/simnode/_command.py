@@ -32,7 +32,7 @@ _SUMMARY_START = '{\n  "scenario": '
 # The number of lines of standard error that an exception carries.
 _KEPT_LINES = 400
 # The version of the source, which the program reports too. A wheel may have another __version__.
-_RELEASE = "1.3.0"
+_RELEASE = "1.4.0"
 _OTHER_RELEASE = (
     "is of another release than this package, which may be the cause: install the program of "
     "this package's release, or build your model with that release"
