@@ -58,7 +58,7 @@ func sourceOf(p *plan.Plan, models []sim.Model) view.Source {
 	}
 	journal := p.Program.Journal
 	file := p.Paging()
-	titled := titles.Set{Model: p.Model.Titles, Scenario: p.Titles}
+	titled := p.TitleSet()
 	setUp := func(keep sim.Keep) (_ *sim.Program, err error) {
 		o := options
 		o.Keep = keep

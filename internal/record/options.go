@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/results/titles"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -70,6 +71,8 @@ type Options struct {
 	// Agents keeps the index of the files in which the engine writes agents and fields. It has no
 	// effect at level off.
 	Agents bool
+	// Titles names the series in the plots of tracks.play.
+	Titles titles.Set
 	// ResumeAt is the time of the checkpoint from which Resume continues. A series that the saved
 	// state lacks starts then. The default is the time of the state's last observation.
 	ResumeAt sim.Time

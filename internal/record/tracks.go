@@ -148,7 +148,8 @@ func (r *Recorder) fillTracks(outputs []*output, end sim.Time) (err error) {
 		}
 	}
 	if err == nil && played >= 0 {
-		w, records := playback.NewWriter(files[played], r.prog, end), r.Glance(Query{Now: end})
+		w := playback.NewWriter(files[played], r.prog, r.options.Titles, end)
+		records := r.Glance(Query{Now: end})
 		records.Tables = r.Glance(Query{Rows: true, To: end}).Tables
 		err = cmp.Or(r.eachMove(w.Add), w.Close(records))
 	}

@@ -94,6 +94,9 @@ func (d *description) condition(text string, kinds sim.KindSet, ofBreakpoint boo
 		known = slices.Concat(known, k.Attributes, k.Texts)
 		asText.attribute[i], _ = asText.Gauge(d.prog, uint16(i))
 		if read, a := c.Gauge(d.prog, uint16(i)); read != nil {
+			if unit, listed := k.Units[a.Name]; listed { // the program of a recording lacks some units
+				a.Unit = unit
+			}
 			c.attribute[i] = read
 			found = append(found, a)
 		}

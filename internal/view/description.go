@@ -87,7 +87,7 @@ func describe(source *Source) (*description, error) {
 			Side: s.Side, Ring: cmp.Or(s.Ring, p.Range(uint16(i))), Hidden: s.Hidden, Tiles: k.Tiles, Figures: k.HasFigures(),
 			Texts: k.TextAttributes(),
 		})
-		d.about.Kinds[i].explain(p.Legend(uint16(i)))
+		d.about.Kinds[i].explain(source.legend(p, uint16(i)))
 		if d.about.Recording { // its range is that of the model as a whole
 			d.about.Kinds[i].Ring = s.Ring
 		}
@@ -101,7 +101,7 @@ func describe(source *Source) (*description, error) {
 	for _, e := range p.Events {
 		d.about.Events = append(d.about.Events, e.Name)
 	}
-	d.addSeries(titled)
+	d.addSeries(source.captions(p, titled))
 	return d, nil
 }
 

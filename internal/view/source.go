@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/record/playback"
 	"github.com/simnode/simnode/internal/results/titles"
@@ -46,6 +47,22 @@ func (s *Source) outline() (*sim.Program, titles.Set, error) {
 	}
 	p, err := s.Setup()
 	return p, titles.Set{}, err
+}
+
+// legend describes a kind of the outline p.
+func (s *Source) legend(p *sim.Program, kind uint16) declared.Legend {
+	if s.recording != nil {
+		return s.recording.Legend(kind)
+	}
+	return p.Legend(kind)
+}
+
+// captions describes the series of the outline p.
+func (s *Source) captions(p *sim.Program, titled titles.Set) *playback.Captions {
+	if s.recording != nil && s.recording.Captions != nil {
+		return s.recording.Captions
+	}
+	return playback.CaptionsOf(p, titled)
 }
 
 // Checkpoint is a stored checkpoint.

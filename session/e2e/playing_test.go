@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/internal/record/playback"
 	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/session"
@@ -98,5 +99,18 @@ func TestAMovedFolderPlaysWithoutItsModel(t *testing.T) {
 	s, err := session.Attach(c, "job-1").Results(ctx, t.TempDir())
 	if err != nil || s.Model != "platforms" {
 		t.Errorf("got results %+v (%v), want those of model platforms", s, err)
+	}
+}
+
+func TestARecordingHasTheTitlesAndUnitsOfItsPlots(t *testing.T) {
+	o := session.Options{Models: models.All(), File: "dispatch", Out: t.TempDir()}
+	o.Set = []string{"record.tracks=[play]", "record.report=false"}
+	tracked(t, session.Start(t.Context(), o))
+	f, err := playback.Open(filepath.Join(o.Out, "tracks.play"))
+	check(t, err)
+	defer f.Close()
+	title, unit := f.Captions.Titles["hospital.bays.busy"], f.Captions.Units["response"].Unit
+	if title != "Bays in use" || unit != "min" {
+		t.Errorf("got the title %q and the unit %q, want Bays in use and min", title, unit)
 	}
 }

@@ -1,10 +1,11 @@
 // The units, meanings, colours and symbols in the legend, in Chromium.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { launch, serve, servePaused, View } from "./harness.js";
+import { launch, photograph, serve, servePaused, simnode, View } from "./harness.js";
 
 const scenario = `model: platforms
 end: 1 h
@@ -23,14 +24,14 @@ before(async () => {
 });
 after(() => browser.close());
 
-async function open(t, starting) {
+async function open(t, starting, phase = "paused") {
   const server = await starting;
   const view = await View.open(browser, server.url);
   t.after(async () => {
     await Promise.all([view.page.close(), server.stop()]);
     assert.deepEqual(view.errors, []);
   });
-  await view.shows("paused");
+  await view.shows(phase);
   return view;
 }
 
@@ -102,6 +103,18 @@ test("a swarm's heading has a cyclic scale, and its symbol is the speck of the m
     .locator(".legend")
     .getByText(/6,000 of 6,000/)
     .waitFor();
+});
+
+test("a played recording has the cyclic scale and the meaning too", async (t) => {
+  const out = mkdtempSync(join(tmpdir(), "simnode-web-"));
+  t.after(() => rmSync(out, { recursive: true }));
+  const run = ["run", "vicsek", "--end", "5 s", "--nodes", "2", "--tracks", "play", "--out", out];
+  execFileSync(simnode(), run, { cwd: out, stdio: "pipe" });
+  const view = await open(t, serve("view", out), "paused · from a recording");
+  await view.enter("Go to", "3 s");
+  await key(view, /heading.*direction of flight.*0°90°180°270°360°/).waitFor();
+  assert.doesNotMatch(await view.page.locator("aside").textContent(), /block|totals/);
+  await photograph(view.page, "played-heading", "body");
 });
 
 for (const [file, text, time] of [

@@ -48,7 +48,7 @@ func (k *kind) defineHolder(holder sim.Kind[sim.None]) {
 		held.Attributes[name] = func(agent) float64 { return 0 }
 	}
 	sim.HoldAgents(holder, held)
-	sim.Draw(holder, sim.Style[sim.None]{Colour: k.Style.Colour, Hidden: k.Style.Hidden})
+	sim.Draw(holder, sim.Style[sim.None]{Colour: k.Style.Colour, Hidden: k.Style.Hidden, Internal: k.Internal})
 }
 
 // describeAgentUnits gives the attributes of agents the units with which they were recorded.

@@ -11,8 +11,9 @@ import (
 // network is a network with positions, such as roads. Earlier programs ignore it.
 type network struct {
 	Title string
-	// Value, Unit and Max are from the network's sim.EdgeStyle.
+	// Value, Unit, Doc and Max are from the network's sim.EdgeStyle.
 	Value, Unit string
+	Doc         string `json:",omitempty"`
 	Max         float64
 	Points      [][2]float64
 	Edges       []edge
@@ -46,6 +47,7 @@ func newNetwork(drawn sim.DrawnNetwork) network {
 	if style != nil && style.Max > 0 { // any other value would need states
 		n.Value = style.Name
 		n.Unit = style.Unit
+		n.Doc = style.Meaning().Doc
 		n.Max = style.Max
 	}
 	var holder sim.EntityID
@@ -101,6 +103,7 @@ func (n *network) define(b *sim.Builder, kind sim.Kind[sim.None]) error {
 	style := sim.EdgeStyle[sim.None]{
 		Name:   n.Value,
 		Unit:   n.Unit,
+		Doc:    n.Doc,
 		Max:    n.Max,
 		Entity: func(a sim.Arc) sim.EntityID { return holders[n.Edges[a.Edge].road()%2] },
 	}

@@ -144,11 +144,12 @@ func (f *File) setUp(b *sim.Builder, _ *sim.None) error {
 		s := k.Style
 		sim.DefineAttributes(kind, attributes...)
 		sim.Draw(kind, sim.Style[sim.None]{
-			Colour: among(k.Units, s.Colour),
-			Size:   among(k.Units, s.Size),
-			Side:   s.Side,
-			Ring:   s.Ring,
-			Hidden: s.Hidden,
+			Colour:   among(k.Units, s.Colour),
+			Size:     among(k.Units, s.Size),
+			Side:     s.Side,
+			Ring:     s.Ring,
+			Hidden:   s.Hidden,
+			Internal: k.Internal,
 		})
 	}
 	describeAgentUnits(b, f.Kinds)

@@ -16,10 +16,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/geo/crowd"
 	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/internal/live/stretched"
+	"github.com/simnode/simnode/internal/results/titles"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -55,6 +57,8 @@ type header struct {
 	Terrain             *Relief
 	Networks            []network        `json:",omitempty"`
 	Iterations          []sim.Iterations `json:",omitempty"`
+	// Captions is nil in the recordings of releases before 1.4.
+	Captions *Captions `json:",omitempty"`
 	// Stretch is nil unless the run has given up detail.
 	Stretch *stretched.Account `json:",omitempty"`
 	// Records holds the values of the series, in the recorder's own form.
@@ -68,6 +72,9 @@ type kind struct {
 	Style     sim.KindStyle
 	// Units holds, by name in lower case, the units of the numbers that its entities have published.
 	Units map[string]string
+	// Internal and Meanings are from its legend. The recordings of releases before 1.4 lack them.
+	Internal bool                        `json:",omitempty"`
+	Meanings map[string]declared.Meaning `json:",omitempty"`
 	// Agents is nil unless the kind holds agents, and is tracked.
 	Agents *heldAgents `json:",omitempty"`
 }
@@ -91,7 +98,7 @@ type Writer struct {
 }
 
 // NewWriter begins the recording of a run that has reached the time end.
-func NewWriter(out io.Writer, p *sim.Program, end sim.Time) *Writer {
+func NewWriter(out io.Writer, p *sim.Program, titled titles.Set, end sim.Time) *Writer {
 	w := &Writer{
 		prog:    p,
 		version: 1,
@@ -117,9 +124,10 @@ func NewWriter(out io.Writer, p *sim.Program, end sim.Time) *Writer {
 
 		Networks:   networksOf(p),
 		Iterations: p.Iterations(),
+		Captions:   CaptionsOf(p, titled),
 		Stretch:    stretched.Of(p, end),
 	}
-	declared := p.Declared()
+	model := p.Declared()
 	for i, k := range p.Kinds {
 		w.Kinds = append(w.Kinds, kind{Name: k.Name, Doc: k.Doc, Style: k.Style, Units: map[string]string{}})
 		w.Kinds[i].Style.Ring = cmp.Or(k.Style.Ring, p.Range(uint16(i)))
@@ -127,8 +135,8 @@ func NewWriter(out io.Writer, p *sim.Program, end sim.Time) *Writer {
 		if k.HasFigures() { // A recording lacks the figures, and a ring would look like coverage.
 			w.Kinds[i].Style.Ring = 0
 		}
-		if t := declared.Agents[i]; t != nil && p.Tracks.Kinds[i] {
-			w.Kinds[i].describeAgents(t, crowd.ForTracks(p, &declared, uint16(i)).Snapshot().Attributes)
+		if t := model.Agents[i]; t != nil && p.Tracks.Kinds[i] {
+			w.Kinds[i].describeAgents(t, crowd.ForTracks(p, &model, uint16(i)).Snapshot().Attributes)
 			w.version = fileFormat().Version()
 		}
 	}
@@ -213,6 +221,9 @@ func (w *Writer) put(name string, data []byte) {
 func (w *Writer) Close(records any) (err error) {
 	w.endInstant()
 	w.endChunk()
+	for i := range w.Kinds { // only now is it known what each kind has published
+		w.Kinds[i].explain(w.prog, uint16(i))
+	}
 	w.Records, err = json.Marshal(records)
 	data, failed := json.Marshal(w.header)
 	w.put(headerName, data)

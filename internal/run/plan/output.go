@@ -12,6 +12,7 @@ import (
 	"github.com/simnode/simnode/internal/host"
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/record/agentwriter"
+	"github.com/simnode/simnode/internal/results/titles"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
@@ -47,9 +48,12 @@ func (p *Plan) RecordOptions(dir string, checkpoints bool) record.Options {
 	return record.Options{
 		Level: p.Level, Dir: dir, Resumable: checkpoints, Rebin: checkpoints, Places: p.Places(),
 		CSV: slices.Contains(p.Record.Formats, "csv"), Parquet: slices.Contains(p.Record.Formats, "parquet"),
-		Agents: p.WritesAgents(),
+		Agents: p.WritesAgents(), Titles: p.TitleSet(),
 	}
 }
+
+// TitleSet returns the titles of the model and the scenario.
+func (p *Plan) TitleSet() titles.Set { return titles.Set{Model: p.Model.Titles, Scenario: p.Titles} }
 
 // LacksValues reports whether the recording keeps too little to fill the bins of another end.
 func (p *Plan) LacksValues() bool { return p.Level == record.Off && len(p.Program.Series) > 0 }
