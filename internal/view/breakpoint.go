@@ -31,6 +31,18 @@ type breakpoint struct {
 
 func (b *breakpoint) watches() bool { return b.time < 0 }
 
+// repeats reports whether two breakpoints have the same criteria. Their texts cannot tell, since
+// entities may share a name, or change it.
+func (b *breakpoint) repeats(other *breakpoint) bool {
+	criteria := func(c Breakpoint) Breakpoint {
+		c.ID = 0
+		c.Text = ""
+		c.When = strings.TrimSpace(c.When)
+		return c
+	}
+	return criteria(b.Breakpoint) == criteria(other.Breakpoint)
+}
+
 // nextTime returns the earliest time breakpoint after now, or nil.
 func nextTime(list []*breakpoint, now sim.Time) (next *breakpoint) {
 	for _, b := range list {
@@ -41,9 +53,9 @@ func nextTime(list []*breakpoint, now sim.Time) (next *breakpoint) {
 	return next
 }
 
-// changeBreakpoints executes break and unbreak. ofEntity holds the kinds that the entity of a new
-// breakpoint may have. The caller holds v.mu.
-func (v *Viewer) changeBreakpoints(c Command, d *description, ofEntity sim.KindSet) error {
+// changeBreakpoints executes break and unbreak. entity is that of a new breakpoint.
+// The caller holds v.mu.
+func (v *Viewer) changeBreakpoints(c Command, d *description, entity identity) error {
 	if c.Action == "unbreak" {
 		n := len(v.breakpoints)
 		v.breakpoints = slices.DeleteFunc(v.breakpoints, func(b *breakpoint) bool { return c.ID == 0 || b.ID == c.ID })
@@ -55,11 +67,11 @@ func (v *Viewer) changeBreakpoints(c Command, d *description, ofEntity sim.KindS
 	if len(v.breakpoints) == maxBreakpoints {
 		return errorf(Refused, "there are already %d breakpoints: remove some", maxBreakpoints)
 	}
-	b, err := d.breakpoint(c.Breakpoint, ofEntity)
+	b, err := d.breakpoint(c.Breakpoint, entity)
 	if err != nil {
 		return err
 	}
-	if slices.ContainsFunc(v.breakpoints, func(other *breakpoint) bool { return other.Text == b.Text }) {
+	if slices.ContainsFunc(v.breakpoints, b.repeats) {
 		return nil
 	}
 	v.lastID++
@@ -67,7 +79,7 @@ func (v *Viewer) changeBreakpoints(c Command, d *description, ofEntity sim.KindS
 	return nil
 }
 
-func (d *description) breakpoint(asked *Breakpoint, ofEntity sim.KindSet) (b *breakpoint, err error) {
+func (d *description) breakpoint(asked *Breakpoint, entity identity) (b *breakpoint, err error) {
 	if asked == nil || (asked.Time+asked.Kind+asked.Event+asked.When+asked.Log == "" && asked.Entity == 0) {
 		return nil, errorf(Invalid, "a breakpoint needs a time, an entity, a kind, an event, a condition or a log text")
 	}
@@ -100,9 +112,9 @@ func (d *description) breakpoint(asked *Breakpoint, ofEntity sim.KindSet) (b *br
 		if !d.mayExist(b.Entity) {
 			return nil, d.noEntity(b.Entity)
 		}
-		words = append(words, fmt.Sprintf("entity %d", b.Entity))
+		words = append(words, entity.Name)
 	}
-	subject, err := d.narrowKinds(b, ofEntity)
+	subject, err := d.narrowKinds(b, entity)
 	if err != nil {
 		return nil, err
 	}

@@ -29,22 +29,32 @@ func kindRuns(kinds []uint16) (runs []kindRun) {
 	return runs
 }
 
-// kindsOfEntity returns the kind of an entity. It returns all kinds for 0, and for a spawned entity
+// identity is what is known of an entity, which need not exist at the time shown.
+type identity struct {
+	// Brief has at least the ID and the Name.
+	Brief
+	// kinds holds its kind, or all kinds if that is unknown.
+	kinds sim.KindSet
+}
+
+// identify finds the name and the kind of an entity. Both are unknown for 0, and for a spawned entity
 // that does not exist at the time shown.
-func (v *Viewer) kindsOfEntity(ctx context.Context, d *description, id sim.EntityID) sim.KindSet {
-	if id == 0 || !d.mayExist(id) {
-		return sim.AnyKind
-	}
-	if id <= sim.EntityID(d.entities) {
-		next, _ := slices.BinarySearchFunc(d.kindRuns, id+1, func(r kindRun, id sim.EntityID) int {
-			return cmp.Compare(r.first, id)
-		})
-		return 1 << d.kindRuns[next-1].kind
+func (v *Viewer) identify(ctx context.Context, d *description, id sim.EntityID) identity {
+	unknown := identity{Brief{ID: id, Name: fmt.Sprintf("entity %d", id)}, sim.AnyKind}
+	if !d.mayExist(id) {
+		return unknown
 	}
 	if b, exists := v.names(ctx, []sim.EntityID{id})[id]; exists {
-		return 1 << b.Kind
+		return identity{d.brief(b), 1 << b.Kind}
 	}
-	return sim.AnyKind
+	if id > sim.EntityID(d.entities) {
+		return unknown
+	}
+	next, _ := slices.BinarySearchFunc(d.kindRuns, id+1, func(r kindRun, id sim.EntityID) int {
+		return cmp.Compare(r.first, id)
+	})
+	kind := d.kindRuns[next-1].kind
+	return identity{d.brief(node.Brief{ID: id, Kind: kind}), 1 << kind}
 }
 
 // kindNames lists the kinds of a set, as in "boat or dinghy".
@@ -74,15 +84,15 @@ func neverHit(why, instead string) error {
 
 // narrowKinds limits a breakpoint to the kinds that its entity and its event allow. It returns
 // what limits them, for messages.
-func (d *description) narrowKinds(b *breakpoint, ofEntity sim.KindSet) (subject string, _ error) {
+func (d *description) narrowKinds(b *breakpoint, entity identity) (subject string, _ error) {
 	subject = "kind " + d.kindNames(b.kinds)
-	if ofEntity != sim.AnyKind {
-		if b.kinds&ofEntity == 0 {
-			why := fmt.Sprintf("entity %d is of kind %s, not %s", b.Entity, d.kindNames(ofEntity), d.kindNames(b.kinds))
+	if entity.kinds != sim.AnyKind {
+		if b.kinds&entity.kinds == 0 {
+			why := fmt.Sprintf("%s is of kind %s, not %s", entity.Name, entity.Kind, d.kindNames(b.kinds))
 			return "", neverHit(why, "leave out the kind, or choose another entity")
 		}
-		b.kinds = ofEntity
-		subject = fmt.Sprintf("entity %d, of kind %s,", b.Entity, d.kindNames(ofEntity))
+		b.kinds = entity.kinds
+		subject = entity.WithID()
 	}
 	if b.event < 0 {
 		return subject, nil

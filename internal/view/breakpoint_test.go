@@ -53,10 +53,10 @@ func TestABreakpointThatCanNeverMatchIsRefused(t *testing.T) {
 	watch(t, example("dispatch", scenario.Options{}), 1).refusesBreakpoints(map[Breakpoint]string{
 		{When: far, Kind: "hospital"}: "kind hospital has no attribute move.travelled" + never +
 			"set the condition on kind ambulance or advanced_ambulance",
-		{When: far, Entity: 2}:                  "entity 2, of kind hospital, has no attribute move.travelled" + never,
-		{When: "stage = called", Entity: 1}:     "entity 1, of kind control, has no attribute stage" + never,
+		{When: far, Entity: 2}:                  "general (hospital, ID 2) has no attribute move.travelled" + never,
+		{When: "stage = called", Entity: 1}:     "control 1 has no attribute stage" + never,
 		{When: "ambulance." + far, Entity: 7}:   "set the condition on kind ambulance, or",
-		{Kind: "ambulance", Entity: 9}:          "entity 9 is of kind advanced_ambulance, not ambulance" + never,
+		{Kind: "ambulance", Entity: 9}:          "advanced_ambulance 9 is of kind advanced_ambulance, not ambulance" + never,
 		{When: "move.travelled > inf"}:          `no value meets "move.travelled > inf"` + never,
 		{Time: "start"}:                         "go to the start instead",
 		{When: "move.traveled > 1", Entity: 3}:  `no series or attribute "move.traveled"`,
@@ -66,6 +66,27 @@ func TestABreakpointThatCanNeverMatchIsRefused(t *testing.T) {
 		{Kind: "ambulance", Entity: 6}:          "",
 		{When: "response > 600", Entity: 2}:     "",
 	})
+}
+
+func TestABreakpointCallsItsEntityByName(t *testing.T) {
+	b := watch(t, custom(sim.Space{}, sim.Minute, func(b *sim.Builder) {
+		boats := sim.DefineKind[int](b, "boat", "")
+		sim.Draw(boats, sim.Style[int]{Label: func(_ sim.EntityID, s *int) string { return []string{"", "Ann"}[*s] }})
+		for _, state := range []int{0, 1, 1} {
+			sim.Add(boats, sim.Vec{}, state)
+		}
+	}), 1)
+	b.goTo(seconds(1))
+	var texts []string
+	for _, id := range []sim.EntityID{1, 2, 3} {
+		b.do(breakAt(Breakpoint{Entity: id}))
+	}
+	for _, set := range b.do(breakAt(Breakpoint{Entity: 2})).Breakpoints {
+		texts = append(texts, set.Text)
+	}
+	if got, want := strings.Join(texts, "; "), "boat 1; Ann; Ann"; got != want {
+		t.Errorf("the breakpoints are %q, want %q", got, want)
+	}
 }
 
 func TestABreakpointOnAnEventThatNeverComesIsRefused(t *testing.T) {
@@ -81,9 +102,9 @@ func TestABreakpointOnAnEventThatNeverComesIsRefused(t *testing.T) {
 	b.goTo(seconds(30))
 	b.refusesBreakpoints(map[Breakpoint]string{
 		{Event: "burst"}:                    "no kind has a handler for event burst",
-		{Event: "shut", Entity: 1}:          "entity 1, of kind pump, has no handler for event shut",
+		{Event: "shut", Entity: 1}:          "pump 1 has no handler for event shut",
 		{Event: "shut", When: "Flow > 1"}:   "event shut goes only to kind valve, which has no attribute Flow",
-		{Entity: spawned, When: "Flow > 1"}: "of kind valve, has no attribute Flow",
+		{Entity: spawned, When: "Flow > 1"}: ") has no attribute Flow",
 		{Entity: spawned, Event: "shut"}:    "",
 	})
 }

@@ -25,7 +25,7 @@ func (v *Viewer) entityStepOrder(c Command, count int, d *description) (func(con
 			return err
 		}
 		// A scan finds the event first, so that the view stays where it is if there is none.
-		to, err := v.eventOfEntity(ctx, c.Entity, at, count)
+		to, err := v.eventOfEntity(ctx, v.identify(ctx, d, c.Entity).Brief, at, count)
 		if err != nil {
 			return err
 		}
@@ -43,8 +43,8 @@ func (v *Viewer) entityStepOrder(c Command, count int, d *description) (func(con
 }
 
 // eventOfEntity returns the position of the event that is count of an entity's events away from at.
-func (v *Viewer) eventOfEntity(ctx context.Context, id sim.EntityID, at position, count int) (_ position, err error) {
-	f := &filter{entities: []sim.EntityID{id}, kinds: sim.AnyKind, event: -1, matches: recent[position]{most: 1}}
+func (v *Viewer) eventOfEntity(ctx context.Context, entity Brief, at position, count int) (_ position, err error) {
+	f := &filter{entities: []sim.EntityID{entity.ID}, kinds: sim.AnyKind, event: -1, matches: recent[position]{most: 1}}
 	left, side := max(count, -count), "later"
 	if count > 0 {
 		f.after, f.enough = at, count
@@ -66,7 +66,8 @@ func (v *Viewer) eventOfEntity(ctx context.Context, id sim.EntityID, at position
 	case f.matches.count >= left:
 		return f.matches.list()[0], nil
 	case max(count, -count) == 1:
-		return at, fmt.Errorf("entity %d has no %s event, so the view stays at %v", id, side, at.time)
+		return at, fmt.Errorf("%s has no %s event, so the view stays at %v", entity.Name, side, at.time)
 	}
-	return at, fmt.Errorf("entity %d has fewer than %d %s events, so the view stays at %v", id, max(count, -count), side, at.time)
+	return at, fmt.Errorf("%s has fewer than %d %s events, so the view stays at %v",
+		entity.Name, max(count, -count), side, at.time)
 }

@@ -285,14 +285,14 @@ func (v *Viewer) Control(ctx context.Context, c Command) (*State, error) {
 	if err != nil {
 		return nil, err
 	}
-	ofEntity := sim.AnyKind
+	var entity identity
 	if c.Breakpoint != nil {
-		ofEntity = v.kindsOfEntity(ctx, d, c.Breakpoint.Entity)
+		entity = v.identify(ctx, d, c.Breakpoint.Entity)
 	}
 	if c.Action == "pace" {
 		err = v.setPace(ctx, c.Pace, st)
 	} else {
-		v.locked(func() { err = v.command(c, d, st, ofEntity) })
+		v.locked(func() { err = v.command(c, d, st, entity) })
 	}
 	if err != nil {
 		return nil, err
@@ -301,7 +301,7 @@ func (v *Viewer) Control(ctx context.Context, c Command) (*State, error) {
 }
 
 // command implements Control. The caller holds v.mu.
-func (v *Viewer) command(c Command, d *description, st Status, ofEntity sim.KindSet) error {
+func (v *Viewer) command(c Command, d *description, st Status, entity identity) error {
 	switch c.Action {
 	case "pause":
 		return v.enqueue(order{do: v.pause}, true)
@@ -325,7 +325,7 @@ func (v *Viewer) command(c Command, d *description, st Status, ofEntity sim.Kind
 		if v.source.recording != nil {
 			return needsModel()
 		}
-		if err := v.changeBreakpoints(c, d, ofEntity); err != nil {
+		if err := v.changeBreakpoints(c, d, entity); err != nil {
 			return err
 		}
 		plays := (v.current != nil && v.current.plays && len(v.orders) == 0) || slices.ContainsFunc(v.orders, func(o order) bool { return o.plays })

@@ -52,7 +52,10 @@ for (const layout of [[], ["--nodes", "2", "--set", "lookahead=1 s"]]) {
     await page.getByRole("button", { name: "Remove breakpoint 1" }).waitFor();
     await view.click("Play");
     const notice = page.getByRole("status", { name: "Last event" });
-    assert.match(await notice.textContent(), /After \S+ at ambulance 3 · /);
+    assert.match(
+      await notice.textContent(),
+      /^Breakpoint 1 ambulance 3After \S+ at ambulance 3 · /,
+    );
 
     await view.tab("Plots");
     await page.getByRole("figure", { name: "Wait for a crew" }).waitFor();

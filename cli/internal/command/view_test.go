@@ -100,7 +100,7 @@ func (v *viewed) steerAround() {
 	v.says(Done, "breakpoint 2: when ticks >= 90", "break", "ticks >= 90")
 	v.says(Done, "hit breakpoint 2: when ticks >= 90\ncounter ", "continue")
 	v.says(Done, "paused at 6s\nhit breakpoint 1", "continue")
-	v.says(Done, "event tick, kind counter, entity 3", "break", "--entity", "3", "--kind", "counter", "--event", "tick")
+	v.says(Done, "event tick, kind counter, counter 3", "break", "--entity", "3", "--kind", "counter", "--event", "tick")
 	if s := answerOf[view.State](v, "continue"); s.Hit != 3 || s.Last.Entity != 3 || len(s.Breakpoints) != 3 {
 		v.t.Errorf("at the entity's breakpoint: %+v", s)
 	}
