@@ -1,6 +1,7 @@
 package summary
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/simnode/simnode/internal/formats/asrun"
@@ -30,7 +31,7 @@ func (s *Summary) sweepCommand() string {
 	if asrun.ShownName(file) == asrun.FromPython {
 		return "simnode.sweep(scenario)"
 	}
-	words := []string{"simnode", "sweep", usage.Quote(file)}
+	words := []string{cmp.Or(s.Command, "simnode"), "sweep", usage.Quote(file)}
 	for _, word := range s.sweepFlags {
 		words = append(words, usage.Quote(word))
 	}

@@ -117,6 +117,8 @@ type Summary struct {
 	// ScenarioFile is the scenario as it was submitted, if that is known and Scenario is the name of
 	// a cluster's job. It is not stored, so that the summary of a job equals that of a run.
 	ScenarioFile string `json:"-"`
+	// Command is the name of the program in a hint, if it is not simnode. It is not stored either.
+	Command string `json:"-"`
 
 	// leftOut names the pauses that Wall leaves out. It is empty if there were none to speak of.
 	leftOut string

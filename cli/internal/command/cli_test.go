@@ -79,6 +79,14 @@ func probeFile(t testing.TB, more string) (file, out string) {
 	return filepath.Join(dir, "probe.yaml"), filepath.Join(dir, "results")
 }
 
+func TestHintAtASweepNamesTheUsersProgram(t *testing.T) {
+	var out, errs bytes.Buffer
+	args := []string{"./rumour", "run", "queue-mm1", "--end", "1h", "--set", "params.warmup=0s", "--out", t.TempDir()}
+	if code := runWithoutProgress(t.Context(), args, &out, &errs); code != Done || !strings.Contains(out.String(), "rumour sweep queue-mm1") {
+		t.Errorf("exit code %d\n%s%s", code, &out, &errs)
+	}
+}
+
 func TestRunWritesWhatTheSummaryNames(t *testing.T) {
 	for _, c := range []struct {
 		level string

@@ -187,7 +187,7 @@ func (e *Env) printSummary(s *summary.Summary, err error, format string) error {
 	if err != nil {
 		return err
 	}
-	if err := e.WithoutRepeats(s, format).Print(e.Stdout, e.SummaryFormat(format)); err != nil {
+	if err := e.ToPrint(s, format).Print(e.Stdout, e.SummaryFormat(format)); err != nil {
 		return err
 	}
 	if s.Interrupted {

@@ -43,15 +43,15 @@ func (c *Console) warnOfRun(s *summary.Summary, say func(line string)) {
 	}
 }
 
-// WithoutRepeats returns the summary to print. If the scenario's warnings were printed to the same
-// output before the run, the summary refers to the warnings in one line instead of repeating them.
-func (c *Console) WithoutRepeats(s *summary.Summary, format string) *summary.Summary {
-	if format == "json" || len(c.warned) == 0 || !c.sharesOutput() {
-		return s
+// ToPrint returns the summary to print, whose hint names this program. If the scenario's warnings
+// were printed to the same output before the run, it refers to them in one line.
+func (c *Console) ToPrint(s *summary.Summary, format string) *summary.Summary {
+	printed := *s
+	printed.Command = c.Program
+	if format != "json" && len(c.warned) > 0 && c.sharesOutput() {
+		printed.Warnings = c.unrepeated(s.Warnings)
 	}
-	short := *s
-	short.Warnings = c.unrepeated(s.Warnings)
-	return &short
+	return &printed
 }
 
 // notingWarnings returns a function that prints messages through say, and remembers the warnings

@@ -316,7 +316,7 @@ func (e *env) fetchK8sResults(ctx context.Context, c *client.Client, j *client.J
 			return err
 		}
 		s.AddWarnings(e.authorWarnings(s.Model, author)...)
-		err = e.WithoutRepeats(s, format).Print(e.Stdout, e.SummaryFormat(format))
+		err = e.ToPrint(s, format).Print(e.Stdout, e.SummaryFormat(format))
 		return cmp.Or(err, e.CheckStrict(s.Warnings))
 	}
 	var s sweep.Summary
