@@ -133,9 +133,11 @@ func (p resultsTab) shows(want sighting) {
 	want.mustBe(p.t, found.Count-len(others), e.Position[0], e.Position[1])
 
 	text := p.try("inspect", name).stdout
-	isNamed := strings.HasPrefix(text, fmt.Sprint(want.kind, " ", want.id, " ")) ||
-		strings.HasPrefix(text, fmt.Sprintf("%s (%s, ID %d) ", e.Label, want.kind, want.id))
-	if !isNamed || !strings.Contains(text, fmt.Sprintf("\nposition %.7g, ", e.Position[0])) {
+	title := fmt.Sprint(want.kind, " ", want.id, " ")
+	if want.swarm == "" && e.Label != "" {
+		title = fmt.Sprintf("%s (%s, ID %d) ", e.Label, want.kind, want.id)
+	}
+	if !strings.HasPrefix(text, title) || !strings.Contains(text, fmt.Sprintf("\nposition %.7g, ", e.Position[0])) {
 		p.t.Errorf("expected %+v, but inspect says: %s", want, text)
 	}
 }
