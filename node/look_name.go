@@ -82,7 +82,8 @@ func (s Sought) Match(kind string, id sim.EntityID, label string) Match {
 	kind = strings.ToLower(kind)
 	label = strings.ToLower(strings.TrimSpace(label))
 	isShortID := id >= leastShortened && len(s.digits) == shownDigits && id%shownModulus == s.number
-	hasID := s.digits != "" && (id == s.number || isShortID)
+	isPadded := len(s.digits) > 1 && s.digits[0] == '0' // as a label can be, but no whole ID
+	hasID := s.digits != "" && ((id == s.number && !isPadded) || isShortID)
 	hasKind := s.words == kind
 	isNumbered := isDigits(label)
 	switch {

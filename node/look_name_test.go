@@ -19,6 +19,8 @@ func TestTextsFindEntities(t *testing.T) {
 			" Fast_Boat  3": ByName, "3": ByID, "entity 3": ByID, "boat 3": ByPart, "boat": ByPart,
 			"fast_boat 30": NoMatch, "fast 3": NoMatch, "": NoMatch,
 		}},
+		{"boat", 7, "", "boat 7", map[string]Match{"boat 007": NoMatch}},
+		{"boat", 8, "007", "boat 007", map[string]Match{"BOAT 007": ByName}},
 		{"boat", 30, "", "boat 30", map[string]Match{"boat 3": NoMatch, "3": NoMatch}},
 		{"Boat", spawned, "", "Boat …041834", map[string]Match{
 			"boat ...041834": ByName, "boat 041834": ByName, "boat 1251731770159041834": ByName,

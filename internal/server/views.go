@@ -264,7 +264,7 @@ func (s scene) newView(source view.Source) ownView {
 					"or submit it again if it has finished", job.ID, d.Cause())
 			}
 			p = unpacked.Program
-			titled = titles.Set{Model: unpacked.Model.Titles, Scenario: unpacked.Titles}
+			titled = unpacked.TitleSet()
 			if job.Gate != nil {
 				once.Do(func() { journal, noJournal = s.openJournal(p.Journal) })
 				p.Journal = journal

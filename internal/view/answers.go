@@ -301,6 +301,7 @@ type Neighbour struct {
 // if there are none.
 type Trace struct {
 	Entity sim.EntityID `json:"entity,string"`
+	Name   string       `json:"name"`
 	From   Moment       `json:"from"`
 	To     Moment       `json:"to"`
 	// Count is the number of events that the entity handled between From and To.

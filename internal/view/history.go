@@ -161,7 +161,7 @@ func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trac
 	if err != nil {
 		return nil, err
 	}
-	t := &Trace{Entity: id, Events: []Traced{}}
+	t := &Trace{Entity: id, Name: v.identify(ctx, d, id).Name, Events: []Traced{}}
 	tracer := &tracer{entity: id, from: from, kept: recent[tracedAccount]{most: limit}}
 	tracer.earlier = q.Get("earlier") == "1"
 	choose := func(origins []Checkpoint) []Checkpoint {

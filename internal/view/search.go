@@ -98,9 +98,13 @@ func (d *description) ambiguous(text string, hits []hit, count int) error {
 	const listed = 10
 	var names []string
 	for _, h := range hits[:min(len(hits), listed)] {
-		if d.isAgent(h.ID) {
+		isNamesake := func(other hit) bool { return other.Name == h.Name && other.ID != h.ID }
+		switch {
+		case d.isAgent(h.ID):
 			names = append(names, h.Name)
-		} else {
+		case h.WithID() == h.Name && slices.ContainsFunc(hits, isNamesake):
+			names = append(names, fmt.Sprintf("%s (ID %d)", h.Name, h.ID))
+		default:
 			names = append(names, h.WithID())
 		}
 	}

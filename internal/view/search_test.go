@@ -64,6 +64,18 @@ func TestEveryNameThatIsShownFindsItsEntity(t *testing.T) {
 	}
 }
 
+func TestNamesakesAreListedWithTheirIDs(t *testing.T) {
+	depot := func(b *sim.Builder) {
+		buses := sim.DefineKind[int](b, "bus", "")
+		sim.OnStart(buses, func(*sim.Context, *int) {})
+		sim.Draw(buses, sim.Style[int]{Label: func(_ sim.EntityID, i *int) string { return []string{"", "1"}[*i] }})
+		sim.Add(buses, sim.Vec{}, 0)
+		sim.Add(buses, sim.Vec{}, 1)
+	}
+	plane := sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 300, Y: 300}}}
+	watch(t, custom(plane, sim.Second, depot), 1).refuses("named", "name=bus+1", "bus 1 (ID 1), bus 1 (ID 2)")
+}
+
 func expectFoundByName(b *bench, e Brief) {
 	name := url.QueryEscape(e.Name)
 	if card := ask[Entity](b, "entity", fmt.Sprint("id=", uint64(e.ID))); card.Name != e.Name {

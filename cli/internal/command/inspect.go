@@ -191,9 +191,9 @@ func entityLines(x *view.Entity) []string {
 // traceLines formats a trace. It shows the whole state after the first event, and only the changed
 // fields after later ones.
 func traceLines(t *view.Trace) []string {
-	lines := []string{fmt.Sprintf("entity %d, from %s to %s: the last %d of %d events", t.Entity, t.From.Text, t.To.Text, len(t.Events), t.Count)}
+	lines := []string{fmt.Sprintf("%s, from %s to %s: the last %d of %d events", t.Name, t.From.Text, t.To.Text, len(t.Events), t.Count)}
 	if len(t.Events) == 0 {
-		lines[0] = fmt.Sprintf("entity %d handled no events from %s to %s", t.Entity, t.From.Text, t.To.Text)
+		lines[0] = fmt.Sprintf("%s handled no events from %s to %s", t.Name, t.From.Text, t.To.Text)
 	}
 	values := map[string]string{}
 	for _, e := range t.Events {

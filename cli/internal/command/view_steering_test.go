@@ -51,7 +51,7 @@ func TestCommandsFindEntitiesByLabel(t *testing.T) {
 	if s := answerOf[view.State](v, "step", "--entity", "repair"); s.Last.Entity != repair.ID {
 		t.Errorf("step: %+v", s.Last)
 	}
-	if trace := answerOf[view.Trace](v, "trace", "repair"); trace.Entity != repair.ID {
+	if trace := answerOf[view.Trace](v, "trace", "repair"); trace.Entity != repair.ID || trace.Name != repair.Name {
 		t.Errorf("trace: %+v", trace)
 	}
 	if s := answerOf[view.State](v, "break", "--entity", "repair"); s.Breakpoints[0].Entity != repair.ID {
