@@ -3,7 +3,6 @@
 As a script, it runs both by turns, and prints the ratios of their times: test_mesa.py [STEPS]
 """
 
-import os
 import sys
 import time
 from pathlib import Path
@@ -57,15 +56,14 @@ def test_wealth_is_distributed_as_in_mesa(people, side):
 
 
 def measure(run, steps, seed):
-    """Return the milliseconds of a step: on the wall, and of all processes with their setup."""
-    before = sum(os.times()[:4])
+    """Return the milliseconds of a step."""
     history, _, wall = run(10_000, 100, steps, seed)
-    times = 1000 * np.array([wall, sum(os.times()[:4]) - before]) / steps
-    print(f"{run.__name__:10} {times[0]:6.2f} ms, CPU {times[1]:6.2f} ms, Gini {history[-1]:.3f}")
-    return times
+    step = 1000 * wall / steps
+    print(f"{run.__name__:10} {step:6.2f} ms, Gini {history[-1]:.3f}")
+    return step
 
 
 if __name__ == "__main__":
     steps = int(sys.argv[1]) if sys.argv[1:] else 100
     ratios = [measure(in_mesa, steps, seed) / measure(in_simnode, steps, seed) for seed in range(3)]
-    print("Mesa takes {:.1f} times as long, and {:.1f} times the CPU".format(*np.median(ratios, 0)))
+    print(f"Mesa takes {np.median(ratios):.1f} times as long")

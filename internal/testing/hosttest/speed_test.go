@@ -98,10 +98,9 @@ func TestSpeedWithTinyLookaheads(t *testing.T) {
 // TestSpeedOfRoadTraffic does the same for a grid of 100,488 links of 200 m. A million trips start
 // within an hour, and go up to 30 links along each axis.
 //
-// The trips make 64 million events. For docs/PERFORMANCE.md, SUMO 1.15 ran them outside this test
-// with --mesosim, in 452 s on one Xeon core. It was given the routes and wrote no files. The whole
-// process of simnode, which finds the routes and writes 170 MB, took 52 to 58 s in one region, and
-// 33 s on two workers.
+// For docs/PERFORMANCE.md, SUMO 1.15 ran the trips outside this test with --mesosim. It was given
+// the routes and wrote no files. simnode's time is that of its whole process in one region, which
+// finds the routes and writes its files.
 func TestSpeedOfRoadTraffic(t *testing.T) {
 	long(t, "three minutes")
 	onTwoCores(t, []speedCase{{"grid", program(), roadGrid(t, 1_000_000), nil}})
