@@ -72,7 +72,9 @@ func compareSeeds(t *testing.T, all uint64, draw func(seed uint64) *recipe) {
 	}
 	t.Log(met)
 	for _, what := range []string{"failures", "stops", "drops", "warnings", "migrations", "new maps", "resumes", "clusters", "clusters that went back", "undone events", "partial sums"} {
-		if met[what] == 0 && end-first >= 50 {
+		// Watching models neither jump nor publish doubtful motions.
+		isImpossible := what == "warnings" && draw(first).Watching != nil
+		if met[what] == 0 && end-first >= 50 && !isImpossible {
 			t.Errorf("the seeds must bring about %s", what)
 		}
 	}

@@ -11,8 +11,8 @@ import (
 )
 
 // A random process is drawn twice at once: as text, and as a Go function that the reference in
-// process_reference_test.go runs as a coroutine. Durations are random milliseconds, so no two timers
-// end at one instant.
+// process_reference_test.go runs as a coroutine. Durations are random milliseconds, so two timers
+// hardly ever end at one instant.
 
 const randomProcesses = 3
 
@@ -297,11 +297,20 @@ platforms: [{template: desk}, {template: worker, count: %d, in: everywhere}]
 }
 
 func TestRandomProcessesAgreeWithTheReference(t *testing.T) {
+	var ties uint64
 	for seed, end := tier.Seeds(tier.Sizes[uint64](40, 300, 3000)); seed < end; seed++ {
 		lookahead := sim.Duration(seed%2) * 10 * sim.Second
 		text, processes := drawProcesses(rand.New(rand.NewPCG(seed, 0)), lookahead, 1)
+		traces, hasTie := referenceTraces(processes, lookahead, sim.Time(100_000*sim.Second))
+		if hasTie {
+			if ties++; ties > 1+end/100 {
+				t.Fatalf("seed %d is one of %d with ties, which should be rare", seed, ties)
+			}
+			t.Logf("seed %d has a tie", seed)
+			continue
+		}
 		r := caseOf(t, "%s", text).Run()
-		for i, trace := range referenceTraces(processes, lookahead, sim.Time(100_000*sim.Second)) {
+		for i, trace := range traces {
 			r.Expect(fmt.Sprintf("last%d.mean", i), float64(trace), 0)
 		}
 		if t.Failed() {

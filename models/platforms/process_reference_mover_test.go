@@ -75,8 +75,11 @@ func (w *referenceWorld) steer() {
 	case m.fuel == 0:
 		w.endMove(m.move, "empty")
 	default:
-		w.after(min(max(m.move.to-m.at, m.at-m.move.to), m.fuel), func() {
+		takes := min(max(m.move.to-m.at, m.at-m.move.to), m.fuel)
+		w.due[w.now.Add(takes)]--
+		w.after(takes, func() {
 			if m.plans == plan {
+				w.hasTie = w.hasTie || w.due[w.now] > 0
 				w.travel()
 				w.steer()
 			}

@@ -25,6 +25,11 @@ type referenceWorld struct {
 	isDown     bool
 	// news holds what the running event still has to tell the processes.
 	news []func()
+	// due counts the events that have been planned for each instant, less those of the mover.
+	due map[sim.Time]int
+	// hasTie is set once a move ends at the instant of another event. The engine rounds the time of
+	// an arrival, so either may come first there.
+	hasTie bool
 }
 
 type referenceEvent struct {
@@ -66,8 +71,8 @@ type awaited struct {
 // runIsOver unwinds the coroutines at the end.
 type runIsOver struct{}
 
-func referenceTraces(steps []step, lookahead sim.Duration, end sim.Time) (traces []int) {
-	w := &referenceWorld{lookahead: lookahead, mover: referenceMover{fuel: fullTank}}
+func referenceTraces(steps []step, lookahead sim.Duration, end sim.Time) (traces []int, hasTie bool) {
+	w := &referenceWorld{lookahead: lookahead, mover: referenceMover{fuel: fullTank}, due: map[sim.Time]int{}}
 	w.after(uptime, w.breakDown)
 	for i, s := range steps {
 		p := &referenceProcess{referenceWorld: w, index: i, locals: map[string]int{}}
@@ -95,11 +100,12 @@ func referenceTraces(steps []step, lookahead sim.Duration, end sim.Time) (traces
 	for _, p := range w.processes {
 		traces = append(traces, p.trace)
 	}
-	return traces
+	return traces, w.hasTie
 }
 
 func (w *referenceWorld) after(d sim.Duration, do func()) {
 	e := referenceEvent{w.now.Add(d), do}
+	w.due[e.at]++
 	i := 0
 	for i < len(w.agenda) && w.agenda[i].at <= e.at {
 		i++

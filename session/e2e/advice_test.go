@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/run/replicate"
 	"github.com/simnode/simnode/internal/saved"
@@ -406,14 +407,23 @@ func TestTheAdviceAboutAnInputThatAForkRefusesArrives(t *testing.T) {
 func TestTheAdviceAboutACheckpointWithoutADescriptionArrives(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
-	withSeries := editedWalk[sim.None](func(b *sim.Builder) { sim.DefineCounter(b, "stops", "", "") })
-	withField := editedWalk[int64](func(*sim.Builder) {})
-	corrected := withField
-	corrected.Corrections = []string{"so that the spot check lets it pass"}
+	// The stored run would be computed again for its roads, and then need no checkpoint.
+	spare := func(b *sim.Builder) {
+		for _, rule := range compat.FileRules() {
+			b.UnaffectedBy(rule.String())
+		}
+	}
+	corrected := func(m sim.Model) sim.Model {
+		m.Corrections = []string{"so that the spot check lets it pass"}
+		return m
+	}
+	withSeries := editedWalk[sim.None](func(b *sim.Builder) {
+		spare(b)
+		sim.DefineCounter(b, "stops", "", "")
+	})
 	for advice, edited := range map[string]sim.Model{
-		"undo the change, or start a new run":                           withSeries,
-		"gives different events or states in the first 10m: use that":   withField,
-		"first resume without the edit until there is a new checkpoint": corrected,
+		"undo the change, or start a new run":                           corrected(withSeries),
+		"first resume without the edit until there is a new checkpoint": corrected(editedWalk[int64](spare)),
 	} {
 		p := project{t, t.TempDir()}
 		from := copyOfReleased(t, "archive/a9e026a-walk")
@@ -421,7 +431,7 @@ func TestTheAdviceAboutACheckpointWithoutADescriptionArrives(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), advice) {
 			t.Errorf("got %v\nwant %s", err, advice)
 		}
-		_, err = resume(walkModel(), session.Options{Pace: "none"}).
+		_, err = resume(corrected(editedWalk[sim.None](spare)), session.Options{Pace: "none"}).
 			then(resume(edited, session.Options{End: "20 min"}))(p)
 		if err != nil {
 			t.Errorf("%s: %v", advice, err)
