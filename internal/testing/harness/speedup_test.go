@@ -118,9 +118,9 @@ func TestForecastsHoldForSeveralWorkers(t *testing.T) {
 		scaled := l.scaledSpeedup(t)
 		t.Logf("seed %d, %v: %d nodes gain %.1f, planned %.1f; one gains %.1f, with --scaling %.1f",
 			seed, l, nodes, onNodes, planned, onOne, scaled)
-		// Where the messages take about as long as the work or longer, plan says up to 45% too little.
-		hasLittleWork := !l.isSwarm && nodes == 16 && l.work < 500*time.Microsecond
-		isKnownMiss := hasLittleWork && planned < onNodes && planned >= 0.55*onNodes
+		// Where polls take several times as long as the work, plan says up to 45% too little.
+		isMostlyPolls := l.sends == undeclared && !l.isSwarm && nodes == 16 && l.work < 500*time.Microsecond
+		isKnownMiss := isMostlyPolls && planned < onNodes && planned >= 0.55*onNodes
 		if !isWithinAThird(planned, onNodes) && !isKnownMiss {
 			t.Errorf("seed %d: plan is off by more than a third", seed)
 		}
