@@ -129,7 +129,7 @@ func (p *Period) time(l Layout, c choice.Costs, speculative bool) (t Time) {
 	recording += each(float64(p.Observations), c.Merge)
 	var shared, decoding float64
 	if l.Nodes > 1 {
-		t.Waiting = each(windows, d.exchange(l.Nodes, events/windows, c))
+		t.Waiting = each(windows, d.exchange(l, events/windows, c))
 		if speculative {
 			t.Waiting = each(windows, c.SpeculativeExchange(l.Nodes))
 		}
@@ -177,7 +177,8 @@ func (w Writes) sent(nodes, dims int) float64 {
 }
 
 // exchange returns how long conservative nodes lose in a window with so many events.
-func (d Division) exchange(nodes int, events float64, c choice.Costs) time.Duration {
+func (d Division) exchange(l Layout, events float64, c choice.Costs) time.Duration {
+	nodes := l.Nodes
 	partners := min(d.Adjoining, (5*nodes+7)/8) // in a small grid, no node is an inner one
 	if partners == 0 {
 		partners = int(math.Ceil(min(events*d.RemoteEvents/float64(nodes), float64(nodes))))
@@ -188,9 +189,13 @@ func (d Division) exchange(nodes int, events float64, c choice.Costs) time.Durat
 	if d.IsLocal {
 		neighbours = partners
 	}
-	switch {
-	case d.PolledPhases > 0:
+	if d.PolledPhases > 0 {
 		return time.Duration(d.PolledPhases * float64(c.Poll(nodes, partners)))
+	}
+	// Each link has goroutines of its own, so the cores of a waiting node share its messages. Models
+	// with steps show no such gain.
+	c.Report /= time.Duration(max(l.Workers, 1))
+	switch {
 	case d.HasHub && choice.SuitsHub(nodes):
 		return c.Promises(nodes - 1)
 	case !d.HasHub && choice.SuitsPromises(neighbours, nodes):

@@ -72,7 +72,7 @@ func TestEachCostGoesIntoItsTerm(t *testing.T) {
 		{choice.Costs{Meeting: us}, Time{}},
 		{choice.Costs{Latency: 1000 * us}, Time{Waiting: 0.05, Cuts: 0.005 * cutMessages}},
 		{choice.Costs{Message: 1000 * us}, Time{Waiting: 0.1, Cuts: 0.01 * cutMessages}},
-		{choice.Costs{Report: 1000 * us}, Time{Waiting: 0.6, Cuts: 0.04 * cutMessages}},
+		{choice.Costs{Report: 1000 * us}, Time{Waiting: 0.3, Cuts: 0.04 * cutMessages}},
 		{choice.Costs{Item: us}, Time{Messages: 2}},
 		{choice.Costs{Decode: us}, Time{Recording: 4}},
 		{choice.Costs{Ghost: us}, Time{Ghosts: 2}},

@@ -118,10 +118,7 @@ func TestForecastsHoldForSeveralWorkers(t *testing.T) {
 		scaled := l.scaledSpeedup(t)
 		t.Logf("seed %d, %v: %d nodes gain %.1f, planned %.1f; one gains %.1f, with --scaling %.1f",
 			seed, l, nodes, onNodes, planned, onOne, scaled)
-		// Where polls take several times as long as the work, plan says up to 45% too little.
-		isMostlyPolls := l.sends == undeclared && !l.isSwarm && nodes == 16 && l.work < 500*time.Microsecond
-		isKnownMiss := isMostlyPolls && planned < onNodes && planned >= 0.55*onNodes
-		if !isWithinAThird(planned, onNodes) && !isKnownMiss {
+		if !isWithinAThird(planned, onNodes) {
 			t.Errorf("seed %d: plan is off by more than a third", seed)
 		}
 		if !isWithinAThird(scaled, onOne) {
