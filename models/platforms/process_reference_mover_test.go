@@ -95,8 +95,12 @@ func (w *referenceWorld) endMove(move *referenceMove, failure string) {
 	}
 	move.hasEnded, move.failure = true, failure
 	w.news = append(w.news, func() {
+		if failure == "empty" && w.mover.fuel > 0 { // refilled at this instant, so the move goes on
+			return
+		}
 		for _, p := range w.processes {
 			if p.awaits != nil && p.awaits.move == move {
+				move.failure = failure // the first end counts, even if another has followed at this instant
 				p.resume()
 			}
 		}
