@@ -86,6 +86,7 @@ func (t *traffic) draw(b *sim.Builder) {
 	sim.DrawEdges(t.net, t.junctions, sim.EdgeStyle[junction]{
 		Name:   "density",
 		Doc:    densityDoc,
+		Max:    1,
 		Entity: func(a sim.Arc) sim.EntityID { return t.net.Entity(a.To) },
 		Value:  t.density,
 	})

@@ -252,4 +252,7 @@ func TestDrawnDensitiesAddUpToAllVehicles(t *testing.T) {
 	if int64(math.Round(drawn)) != results["vehicles"] {
 		t.Errorf("%v of %v vehicles are drawn", drawn, results["vehicles"])
 	}
+	if net.Style.Max != 1 {
+		t.Errorf("the scale of the live view ends at %v, and that of the report at 1", net.Style.Max)
+	}
 }
