@@ -133,6 +133,23 @@ func TestInputFilesOfAnEndedJobReachNodesThatJoinLater(t *testing.T) {
 	}
 }
 
+//simnode:race
+func TestDrainAcceptsACopyThatWasMadeMeanwhile(t *testing.T) {
+	t.Parallel()
+	a := testNode(t, "a", withCharted)
+	before := a.exec.job(runToDisk(t, a, chartedJob(t, 1)).ID)
+	copies := a.exec.copies
+	if copies.passOnJob(t.Context(), before) == nil {
+		t.Error("the only node has passed its copy on")
+	}
+	joining(t, "b", control.Both, a)
+	eventually(t, "a second copy", func() bool { return copies.passOn(t.Context()) == nil })
+	if len(copies.lastCopies(before)) == 0 {
+		t.Fatal("the earlier state lacks no copy")
+	}
+	must(t, copies.passOnJob(t.Context(), before))
+}
+
 func TestBundleStaysInTheStateWhileItCannotBeWritten(t *testing.T) {
 	t.Parallel()
 	n := testNode(t, "a", withCharted)

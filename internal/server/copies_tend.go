@@ -221,14 +221,31 @@ func (c *copies) lastCopies(job *control.Job) []team.MoveCopy {
 // passOn copies the last copies of all jobs to other nodes.
 func (c *copies) passOn(ctx context.Context) error {
 	for _, job := range c.machine.state.Load().Jobs {
-		for _, gap := range c.lastCopies(job) {
-			c.drain.report("copying the checkpoint of " + job.ID + " to another node")
-			if err := c.fill(ctx, job, gap); err != nil {
-				return onlyCopyError(job, err.Error())
-			}
+		if err := c.passOnJob(ctx, job); err != nil {
+			return err
 		}
 	}
 	return nil
+}
+
+func (c *copies) passOnJob(ctx context.Context, job *control.Job) error {
+	for _, gap := range c.lastCopies(job) {
+		c.drain.report("copying the checkpoint of " + job.ID + " to another node")
+		if err := c.fill(ctx, job, gap); err != nil && c.isStillLast(ctx, gap) {
+			return onlyCopyError(job, err.Error())
+		}
+	}
+	return nil
+}
+
+// isStillLast reports whether a part still lacks a copy that stays. mend may have made one meanwhile.
+func (c *copies) isStillLast(ctx context.Context, gap team.MoveCopy) bool {
+	if c.catchUp(ctx) != nil {
+		return true
+	}
+	job := c.exec.job(gap.Job)
+	isOfPart := func(other team.MoveCopy) bool { return other.Part == gap.Part }
+	return job != nil && slices.ContainsFunc(c.lastCopies(job), isOfPart)
 }
 
 func onlyCopyError(job *control.Job, why string) error {
