@@ -161,7 +161,7 @@ func (c *compiler) compile() (*World, error) {
 		c.builder.SetReusable()
 	}
 	c.world.frameSlots = c.scripts.Slots
-	c.excludeCorrections()
+	c.reportFeatures()
 	c.refuseBlindStarts()
 	c.refuseMotionOfNewTracks()
 	c.refuseFrozenGauges()

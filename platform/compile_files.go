@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/geo"
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/formats/crs"
@@ -25,7 +26,6 @@ type geoFiles struct {
 	placed []placedFile
 	// networks holds the road networks whose notes have been given.
 	networks []*geo.Streets
-	read     filesRead
 }
 
 // parsed is the result of parsing a file. Files are cached by name and content type. A sweep may
@@ -131,8 +131,8 @@ func (gf *geoFiles) features(
 	if !ok {
 		return file, nil
 	}
-	gf.read.features = true
-	gf.read.osmFeatures = gf.read.osmFeatures || content.IsOSM
+	gf.builder.Uses(feature.Shapes)
+	gf.usesIf(content.IsOSM, feature.OpenStreetMap)
 	gf.noteSystem(file, content.Conversion)
 	wanted, where := node.Get("feature"), node.Get("where")
 	if !wanted.Written() && !where.Written() {
@@ -311,7 +311,7 @@ func pointsOf(node scenario.Node) sortOfFeature {
 
 // readHeights implements World.ReadHeights.
 func (gf *geoFiles) readHeights(node scenario.Node) (Heights, bool) {
-	gf.read.heights = true
+	gf.builder.Uses(feature.Heights)
 	prj := gf.source.resolved(node).Projection()
 	grid, ok := readGeographic(gf, node, func(data []byte, earth bool) (*geodata.Grid, error) {
 		return geodata.ReadGrid(gf.source.resolved(node).Text(), data, prj, earth)

@@ -1,7 +1,6 @@
 package platform
 
 import (
-	"reflect"
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/warning"
@@ -45,7 +44,6 @@ func (t *template) afterFirstLook(condition script.Reading, sightings []sighting
 	if watches == nil || !condition.OK() || condition.Const {
 		return condition.Expr
 	}
-	t.blindConditions = append(t.blindConditions, condition)
 	world := t.world
 	isBlind := func(f *script.Frame) bool {
 		hasLooked := func(w *Watch) bool { return !w.isEmptyWhileWorking(platformOf(f)) }
@@ -66,20 +64,6 @@ func (t *template) afterFirstLook(condition script.Reading, sightings []sighting
 			return sim.Never
 		},
 	}
-}
-
-// mayHoldWhileBlind reports whether afterFirstLook can change when a condition of a template holds.
-func mayHoldWhileBlind(t *template) bool {
-	isOther := func(name string) bool { return t.owns(name) && t.watchOf(t.slot(name)) == nil }
-	return slices.ContainsFunc(t.blindConditions, func(condition script.Reading) bool {
-		if condition.Drifts || condition.NeedsEvent() || slices.ContainsFunc(condition.Names, isOther) {
-			return true
-		}
-		holds := true
-		blank := &Platform{world: t.world, template: t, core: (*core)(reflect.New(t.stateType()).UnsafePointer())}
-		blank.suppose(0, func(f *script.Frame) { holds = condition.Bool(f) })
-		return holds
-	})
 }
 
 // runsOnlyAtStart reports whether a rule acts only in the event start. r may be nil.
@@ -140,14 +124,4 @@ func (w *World) keepIfParents(b *batch) bool {
 	}
 	w.unnamedParents = append(w.unnamedParents, parents{b.template, b.first, b.positions, b.publicOf})
 	return true
-}
-
-// testsUnnamedParents reports whether a script would go on with another value if it could not see a
-// parent at the start. Any other look at a platform that cannot be seen fails the run.
-func (w *World) testsUnnamedParents() bool {
-	return slices.ContainsFunc(w.unnamedParents, func(group parents) bool {
-		return slices.ContainsFunc(w.templates, func(t *template) bool {
-			return t.testsPlatforms && t.asksOfParent(group.template)
-		})
-	})
 }

@@ -70,7 +70,6 @@ func (s *scope) exists(c *script.Call) *script.Expr {
 	c.Takes("platform")
 	s.glance()
 	arg := c.Arg("platform", platformType())
-	s.template.testsPlatforms = s.template.testsPlatforms || !arg.Const
 	of := arg.Handle
 	return &script.Expr{Type: boolType(), Drifts: true, Bool: func(f *script.Frame) bool {
 		_, ok := platformOf(f).seeAny(sim.EntityID(of(f)))
@@ -100,7 +99,6 @@ func (s *scope) end(e *script.Expr) end {
 	case s.fixture(e) != nil:
 		return s.end(s.fixture(e))
 	}
-	s.template.testsPlatforms = s.template.testsPlatforms || !e.Const
 	return end{e, func(f *script.Frame) (sim.Motion, bool) {
 		seen, ok := platformOf(f).seeAny(sim.EntityID(e.Handle(f)))
 		if !ok {

@@ -18,7 +18,7 @@ func (s *Slot) labelByPlatform(o *series) {
 
 // limitLabels takes their labels from the platforms that may be too many.
 func (s *Slot) limitLabels() {
-	isTooMany := exceedsLabels(s)
+	isTooMany := s.labelling != nil && s.Listed() > maxLabels
 	if !isTooMany && (!s.sharesLabels || !s.Spawned()) {
 		return
 	}
@@ -29,13 +29,6 @@ func (s *Slot) limitLabels() {
 		s.labelling.last = 0
 		s.Note("its statistics have totals, but no label for each of its %d platforms", s.Listed())
 	}
-}
-
-func exceedsLabels(s *Slot) bool { return s.labelling != nil && s.Listed() > maxLabels }
-
-func sharesLabelsByDefault(s *Slot) bool {
-	isQueue := slices.Contains([]string{"resource", "dispatcher", "buffer"}, s.part.Name)
-	return isQueue && s.sharesLabels && s.Spawned() && !s.Setting("share_labels").Written()
 }
 
 // ShareLabels gives all spawned platforms one label in what Series.Writer writes for this part, so

@@ -19,8 +19,6 @@ type engineLimits struct {
 	written sim.Duration
 	// zeroForQueues is set if the lookahead is 0 because the scenario has queues and lacks the key.
 	zeroForQueues bool
-	// isSequentialToStop is set if the run has one region only because a script calls stop.
-	isSequentialToStop bool
 	// allowed is the longest lookahead that the parts allow.
 	allowed leastDelay
 	// fastest is the least delay of any event for another platform.
@@ -238,7 +236,6 @@ func (lim *engineLimits) allowStops(endsByRoads bool) {
 		b.SetStopEvery(max(sim.Duration(b.End())/stopsPerRun, 1))
 		return
 	}
-	lim.isSequentialToStop = !w.instant
 	b.SetSequential()
 	b.SetStopEvery(1)
 }

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/formats/filetype"
 	"github.com/simnode/simnode/internal/rules/script"
@@ -178,6 +179,7 @@ func (ros *roster) placeRows(b *batch, table scenario.Table) {
 		if !table.Has(name) {
 			continue
 		}
+		ros.builder.Uses(feature.Roster)
 		var empty []int
 		for i := range b.positions {
 			at := &b.positions[i]
@@ -187,7 +189,6 @@ func (ros *roster) placeRows(b *batch, table scenario.Table) {
 				continue
 			}
 			empty = append(empty, i)
-			ros.files.read.gaps = ros.files.read.gaps || *to != 0
 		}
 		if len(empty) > 0 && axis < 2 && !hasPlace {
 			table.Cell(empty[0], name, "").Warn(warning.Refused,
@@ -200,12 +201,10 @@ func (ros *roster) placeRows(b *batch, table scenario.Table) {
 // givenValues is columnValues for a table of platforms. An empty cell leaves the variable to its
 // template: a constant is the column's default, and a formula is evaluated at the start.
 func (ros *roster) givenValues(table scenario.Table, k int, c column) func(int, *script.Frame) {
+	ros.builder.Uses(feature.Roster)
 	set := ros.columnValues(table, k, c.variable)
 	if c.tag != optionalTag || (c.typ.Kind != script.Number && c.typ.Kind != script.Bool) {
 		return set
-	}
-	for i := range table.Rows.Len() {
-		ros.files.read.gaps = ros.files.read.gaps || table.Missing(i, c.name)
 	}
 	return func(i int, f *script.Frame) {
 		if !table.Missing(i, c.name) {

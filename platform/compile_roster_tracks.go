@@ -10,6 +10,7 @@ import (
 	"time"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/formats/filetype"
 	"github.com/simnode/simnode/internal/geo/geodata"
@@ -37,7 +38,7 @@ type trackFile struct {
 
 // readTracks makes a platform of each track in a file.
 func (ros *roster) readTracks(b *batch) {
-	ros.files.read.tracks = true
+	ros.builder.Uses(feature.Tracks)
 	b.exclude("tracks", "table", "count", "at", "in")
 	node := b.node.Get("tracks")
 	t := b.template
@@ -301,9 +302,9 @@ func (ros *roster) tracksOfTable(b *batch, shared *recording) (f trackFile) {
 
 // noteExport takes into account that a table of tracks may be a known export.
 func (ros *roster) noteExport(table scenario.Table, shared *recording) {
-	export, matters := table.Export()
+	export, _ := table.Export()
 	shared.rules.HasRepeats = export != ""
-	ros.files.read.exports = ros.files.read.exports || matters
+	ros.usesIf(export != "", feature.KnownExport)
 }
 
 // isNoLabel reports whether an ID or a name is missing. Case counts: a ship may be called NAN.

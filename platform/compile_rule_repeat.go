@@ -147,7 +147,3 @@ func (v *variable) fingerprint(changes []script.Change) func(*script.Frame) uint
 		return mix(mixBytes(first, uintptr(n)*size), uint64(n))
 	}
 }
-
-func hasRepeatingRule(t *template) bool {
-	return slices.ContainsFunc(t.rules, func(r *rule) bool { return r.repetition != nil })
-}

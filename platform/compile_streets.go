@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/simnode/simnode/geo"
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/geo/streets"
@@ -34,7 +35,7 @@ type streetKey struct {
 }
 
 func (gf *geoFiles) streetFile(node scenario.Node) (*streetFile, bool) {
-	gf.read.roads = true
+	gf.builder.Uses(feature.Roads)
 	return scenario.ReadGeographic(gf.source.resolved(node), func(data []byte) (*streetFile, error) {
 		f := &streetFile{format: streets.FormatOf(data)}
 		if f.format != streets.Table {

@@ -1,8 +1,6 @@
 package platform
 
 import (
-	"slices"
-
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
@@ -44,12 +42,6 @@ func (r *recorded) motion(report int) sim.Motion {
 
 func (r *recorded) gapAfter(report int) bool {
 	return report >= 0 && report < len(r.Reports)-1 && r.rules.IsGap(r.Reports[report], r.Reports[report+1])
-}
-
-// beginsLate reports whether any track begins after time 0. r may be nil.
-func (r *replay) beginsLate() bool {
-	isLate := func(track *recorded) bool { return track.Reports[0].At > 0 }
-	return r != nil && slices.ContainsFunc(r.tracks, isLate)
 }
 
 // reach handles a report.

@@ -2,11 +2,9 @@ package platform_test
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/internal/testing/platformtest"
 )
 
@@ -97,31 +95,5 @@ func TestKnownExportsAreReadAsTheirPublishersMeanThem(t *testing.T) {
 				r.Expect(path, x, 1e-9)
 			}
 		})
-	}
-}
-
-func TestOnlyAnExportThatGivesOtherValuesIsCorrected(t *testing.T) {
-	const ship = "7,2024-05-01T10:01:00,55,11,12,90,511,A\n7,2024-05-01T10:02:00,55,11,102.3,360,90,A\n"
-	const plane = "1714557660,a,55,11,200,0,9000,9100,1714557660\n1714557720,a,55,11,200,0,9000,9100,1714557720\n"
-	for _, c := range []struct {
-		variable, entry, table string
-		want                   bool
-	}{
-		{"unread: 0", "", cadastreHeader + ship, false},
-		{"sog: 0 kt", "", cadastreHeader + ship, true},
-		{"sog: 0 kt", ", columns: {sog: SOG (kt)}", cadastreHeader + ship, false},
-		{"cog: 0 deg", "", cadastreHeader + ship, false},
-		{"cog: 0 deg", "", cadastreHeader + strings.Replace(ship, "90", "-100", 1), true},
-		{"unread: 0", "", openSkyHeader + plane, true},
-		{"unread: 0", ", columns: {time: time}", openSkyHeader + plane, false},
-		{"unread: 0", ", columns: {time: time}", openSkyHeader + strings.Replace(plane, "9100", "", 1), true},
-		{"unread: 0", "", trafficHeader + "1714557660,a,55,11,400,35000,36000,1\n", true},
-		{"unread: 0", ", columns: {time: time}", openSkyHeader + "2024-05-01 10:01,a,55,11,200,0,9,9,1\n", true},
-		{"unread: 0", "", "mmsi,time,lat,lon\n7,1714557660,55,11\n", false},
-	} {
-		p := exportCase(t, c.variable, c.entry, "", c.table).Load().Program
-		if got := !slices.Contains(p.Unaffected, compat.KnownExports); got != c.want {
-			t.Errorf("%+v: got %t", c, got)
-		}
 	}
 }

@@ -67,8 +67,6 @@ type Slot struct {
 	adjustable []string
 	// followed names the settings that the part follows in time.
 	followed []string
-	// followsEvents is set if the part also follows what the events of its platform change.
-	followsEvents bool
 	// reads holds the parts and services whose members its numbers read.
 	reads []*Slot
 	// waits holds what Retimes has declared, by setting.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
@@ -174,7 +175,7 @@ func (s *Slot) watchSetting(n Number, changed func(*Platform)) {
 		changed(p)
 	}})
 	t.watchedSettings++
-	s.followsEvents = true
+	s.compiler.builder.Uses(feature.SettingAfterEvents)
 }
 
 // updateSettings tells the parts of changed settings at once, so that the rest of a script finds
@@ -196,7 +197,7 @@ func (s *Slot) AfterEvents(f func(p *Platform)) {
 	t := s.template
 	t.needRuling()
 	t.conditions = append(t.conditions, &rule{when: script.ConstantBool(false), await: timed(s.label(), f)})
-	s.followsEvents = true
+	s.compiler.builder.Uses(feature.SettingAfterEvents)
 }
 
 // try computes values without an effect on the run: they get the same random numbers each time, and

@@ -155,10 +155,3 @@ func (t *template) orderStarts() {
 		add(s)
 	}
 }
-
-// followsMoreThanSteps reports whether the template has a setting that reads something which events
-// change, or a part that starts later.
-func followsMoreThanSteps(t *template) bool {
-	followsEvents := func(s *Slot) bool { return s.followsEvents }
-	return slices.ContainsFunc(t.slots, followsEvents) || !slices.Equal(t.slots, t.startOrder)
-}

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/program/schema"
-	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -88,11 +87,8 @@ type template struct {
 	watches   []*Watch
 	// sightings holds the places where its scripts read the contacts of a sensor.
 	sightings []sighting
-	// blindConditions holds the conditions that wait for a sensor's first look.
-	blindConditions []script.Reading
-	// readsParent is set if a script names parent. testsPlatforms is set if one asks for the
-	// distance or the existence of a platform that is not known before the run.
-	readsParent, testsPlatforms bool
+	// readsParent is set if a script names parent.
+	readsParent bool
 	// forked holds what its platforms do at a fork.
 	forked []func(*Platform)
 	// looks is how far its platforms can see. glances holds the ranges that its scripts need.

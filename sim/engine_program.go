@@ -156,6 +156,8 @@ type Program struct {
 	Warnings []string
 	// Unaffected holds the corrections that Builder.UnaffectedBy was given.
 	Unaffected []string
+	// Features names, sorted, what the scenario uses; see package feature.
+	Features []string
 	// Rules is the rule version that the run began with.
 	Rules ruleset.Version
 

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/simnode/simnode/internal/base/warning"
 )
@@ -58,4 +59,21 @@ func (b *Builder) Note(format string, args ...any) {
 func (b *Builder) UnaffectedBy(corrections ...string) {
 	b.mustBeInSetup("UnaffectedBy")
 	b.prog.Unaffected = append(b.prog.Unaffected, corrections...)
+}
+
+// Uses is for simnode itself. It reports features of the scenario, by which stored work is judged
+// after a correction of simnode.
+func (b *Builder) Uses(features ...string) {
+	b.mustBeInSetup("Uses")
+	b.prog.Uses(features...)
+}
+
+// Uses adds to the program's Features.
+func (p *Program) Uses(features ...string) {
+	for _, name := range features {
+		if i, isListed := slices.BinarySearch(p.Features, name); !isListed {
+			// A copy of the program may share the list.
+			p.Features = slices.Insert(slices.Clip(p.Features), i, name)
+		}
+	}
 }

@@ -2,10 +2,8 @@ package platforms_test
 
 import (
 	"fmt"
-	"slices"
 	"testing"
 
-	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/internal/testing/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 )
@@ -102,25 +100,6 @@ func TestADispatcherKeepsARatingThatChangesBackWithinAnEvent(t *testing.T) {
 	r := waitingCall(t, "0", "0 if it.rating >= 1 and open else inf", "skill",
 		`{at: 50 s, do: "crew.switch_off(); skill = 1; crew.switch_on(); skill = 0"}`).Run()
 	r.Expect("sent.count", 0, 0)
-}
-
-func TestOnlyACostThatCanTurnBetweenReportsIsCorrected(t *testing.T) {
-	for _, c := range []struct {
-		cost, rating string
-		want         bool
-	}{
-		{"it.distance", "skill", false},
-		{"-it.idle", "randint(0, 2)", false},
-		{"it.distance if it.rating >= it.task.needs else inf", "skill", false},
-		{"it.distance if now > 1 h else inf", "0", false},
-		{"it.distance if it.distance < 1 km else inf", "0", true},
-		{"-it.rating", "battery.share", true},
-	} {
-		p := waitingCall(t, "0", c.cost, c.rating, "").Load().Program
-		if got := !slices.Contains(p.Unaffected, compat.ChangingSettings); got != c.want {
-			t.Errorf("cost %s, rating %s: affected is %v, want %v", c.cost, c.rating, got, c.want)
-		}
-	}
 }
 
 // A rule that touches the dispatcher every 10 ms makes it review its tasks, as a plain loop would.

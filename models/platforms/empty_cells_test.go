@@ -1,10 +1,8 @@
 package platforms_test
 
 import (
-	"slices"
 	"testing"
 
-	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/internal/testing/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 )
@@ -22,9 +20,6 @@ platforms: [{template: van, table: t.csv, at: [100 m, 0 m]}]`
 		r := c.Run()
 		r.Expect("crews.sum", want[0], 0.01)
 		r.Expect("east.sum", want[1], 0)
-		if got := slices.Contains(compat.Since(c.Load().Program, 0), compat.RosterGaps); got != (cells != "0,0") {
-			t.Errorf("%s: the correction applies: %t", cells, got)
-		}
 	}
 }
 

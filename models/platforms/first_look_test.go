@@ -1,19 +1,10 @@
 package platforms_test
 
 import (
-	"slices"
 	"testing"
 
-	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/internal/testing/platformtest"
 )
-
-func expectCorrected(t *testing.T, c *platformtest.Case, correction string, want bool) {
-	t.Helper()
-	if got := slices.Contains(compat.Since(c.Load().Program, 0), correction); got != want {
-		t.Errorf("the correction %q concerns the scenario: %t, want %t", correction, got, want)
-	}
-}
 
 const guardScenario = `
 end: 1 h
@@ -38,7 +29,6 @@ func TestAConditionWaitsForTheFirstLookOfItsSensor(t *testing.T) {
 				r := c.Run(regions...)
 				r.Expect("alone.count", 1, 0)
 				r.Expect("alone.mean", alone, 0.11)
-				expectCorrected(t, c, compat.BlindSensors, true)
 			}
 		}
 	}
@@ -47,7 +37,6 @@ func TestAConditionWaitsForTheFirstLookOfItsSensor(t *testing.T) {
 func TestAConditionThatNeedsAContactIsNotCorrected(t *testing.T) {
 	c := caseOf(t, guardScenario, "", "", `rules: [{when: eye.count > 0, do: "observe(met, now)"}]`, "1 km")
 	c.Run().Expect("met.mean", 0.1, 0)
-	expectCorrected(t, c, compat.BlindSensors, false)
 }
 
 func TestASensorThatIsReadOnlyAtTheStartIsRefused(t *testing.T) {
@@ -73,13 +62,12 @@ templates:
       - {when: distance(parent) > 5 km, do: count(strayed)}
 platforms: [{template: depot, %s at: [4 km, 0 km]}]
 `
-	for keys, isCorrected := range map[string]bool{"count: 2,": true, "name: yard,": false} {
+	for _, keys := range []string{"count: 2,", "name: yard,"} {
 		c := caseOf(t, scenario, keys)
 		r := c.Run(2)
 		r.Expect("way.mean", 3000, 0)
 		r.Expect("home.mean", 4000, 0)
 		r.Expect("strayed", 0, 0)
-		expectCorrected(t, c, compat.UnseenParents, isCorrected)
 	}
 }
 
@@ -110,7 +98,6 @@ results: {out: press.mode.broken.mean}
 	for parts, share := range map[string]float64{"": 0.5, ", parts: [mode]": 0} {
 		c := caseOf(t, scenario, parts)
 		c.Run().Expect("out", share, 1e-9)
-		expectCorrected(t, c, compat.FailedMachines, share > 0)
 	}
 }
 

@@ -1,11 +1,9 @@
 package platforms_test
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/node"
 )
 
@@ -134,29 +132,6 @@ func TestAWaitFindsAStateThatBeganBeforeIt(t *testing.T) {
 		{"a rule hears it", "{on: start, do: tank.set_drain(-1 L/s)}, {on: tank.full, do: n = 1}", "wait(n == 1); observe(x, now + 1 s)", 1},
 		{"a rule does not trigger itself", "{on: tank.empty, do: n += 1; tank.set_drain(1 L/s)}", "wait(55 s); observe(x, n * 1 s)", 1},
 	})
-}
-
-func TestOnlyScenariosWithSuchWaitsAreAffectedByTheirCorrections(t *testing.T) {
-	all := []string{compat.WithdrawnCommands, compat.OwnCommands, compat.LastingEvents, compat.FailingResources}
-	for script, want := range map[string][]string{
-		"wait(turn.request(patience=1 s)); wait(saw.work(1 s), 2 s); wait(link.ping, wear.up)": nil,
-		"wait(saw.work(1 s)); wait(saw.done)":                                                  nil,
-		"wait(hand.get(), 1 s)":                                                                {compat.WithdrawnCommands},
-		"saw.work(1 s); wait(saw.done)":                                                        {compat.OwnCommands},
-		"wait(tank.empty)":                                                                     {compat.LastingEvents},
-	} {
-		got := slices.DeleteFunc(compat.Since(workerWith(t, "", script).Load().Program, 0),
-			func(entry string) bool { return !slices.Contains(all, entry) })
-		if !slices.Equal(got, want) {
-			t.Errorf("%s is affected by %q", script, got)
-		}
-	}
-	for settings, isAffected := range map[string]bool{"capacity: 1": true, "on_failure: resume": false} {
-		p := caseOf(t, strings.Replace(cutHold, "on_failure: resume", settings, 1), "0", breakdown, "").Load().Program
-		if slices.Contains(compat.Since(p, 0), compat.FailingResources) != isAffected {
-			t.Errorf("%s: the corrections are %q", settings, compat.Since(p, 0))
-		}
-	}
 }
 
 func TestAnUntestedWaitThatMayLackItsGrantIsRefused(t *testing.T) {

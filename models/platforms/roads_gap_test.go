@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/internal/testing/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
@@ -79,25 +78,6 @@ func TestTrafficInTheWarmUpOfAnotherServiceIsRefused(t *testing.T) {
 	rushHour(t, narrowBridge, "until_gap: 0.02", fmt.Sprintf(other, "")).Refused("the same iterations")
 	r := rushHour(t, narrowBridge, "until_gap: 0.02", fmt.Sprintf(other, ", until_gap: 0.02")).Run()
 	r.Expect("vans.trip_time", 100, 2)
-}
-
-func TestOnlyRoadsThatIterateByDefaultAreCorrected(t *testing.T) {
-	for _, c := range []struct {
-		settings, more string
-		want           bool
-	}{
-		{"scale: 1", "", true},
-		{"scale: 1", "end: 3 h", false},
-		{"scale: 1", "templates: {post: {}}\nplatforms: [{template: post}]", false},
-		{"iterations: 1", "", false},
-		{"until_gap: 0.02", "", false},
-		{"delays: functions", "", false},
-	} {
-		p := rushHour(t, narrowBridge, c.settings, c.more).Load().Program
-		if got := slices.Contains(compat.Since(p, 0), compat.Equilibrium); got != c.want {
-			t.Errorf("%+v: got %t", c, got)
-		}
-	}
 }
 
 func TestOneIterationWhoseRoutesIgnoreAJamGetsAWarning(t *testing.T) {

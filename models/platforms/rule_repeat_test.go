@@ -2,11 +2,9 @@ package platforms_test
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/node"
 )
 
@@ -33,39 +31,35 @@ func TestARuleRunsAgainIfItHasChangedWhatItsConditionReads(t *testing.T) {
 	for _, c := range []struct {
 		when, keys, do string
 		runs           float64
-		isCorrected    bool
 	}{
-		{"n >= 10", "", "n -= 10", 2, true},
-		{"n >= 10", "", "ship(10)", 2, true},
-		{"n > -4975", "", "n -= 1", 5000, true},
-		{"len(q) > 0", "", "q.pop(0)", 3, true},
-		{"q[0] < 5", "", "q[0] += 1", 4, true},
-		{"q[0] < 3", "", "q.append(q.pop(0))", 2, true},
-		{"tank.level >= 15 L", "", "tank.take(10 L)", 4, true},
-		{"strength < 4", "", "strength += 1", 3, true},
-		{"order.left < 3", "", "order = job(order.left + 1)", 3, true},
-		{"n >= 10", "if: n > 20,", "n -= 1", 5, true},
-		{"n >= 10", "after: 3 s,", "n -= 1", 3, true},
-		{"n >= 10", "after: 0 s,", "n -= 10", 2, true},
-		{"n >= 10", "", "n = n", 1, true},
-		{"n >= 10", "", "n -= 10 if open else 0", 1, true},
-		{"tank.level >= 0 L", "", "tank.add(1 L)", 1, true},
-		{"n >= 10", "once: true,", "n += 1", 1, false},
-		{"n >= 10", "", "n = 0", 1, false},
-		{"n >= 10", "", "m += n", 1, false},
-		{"not open", "after: 1 s,", "open = true", 1, false},
-		{"len(q) > 0", "", "m = q.index(2)", 1, false},
-		{"tank.share > 0.5", "", "move.go(point(1 km, 0 m))", 1, false},
-		{"tank.share > 0.5", "", "tank.set_drain(1 L/s)", 1, false},
-		{"move.travelled > 1 m or n > 0", "", "move.head(90 deg)", 1, false},
+		{"n >= 10", "", "n -= 10", 2},
+		{"n >= 10", "", "ship(10)", 2},
+		{"n > -4975", "", "n -= 1", 5000},
+		{"len(q) > 0", "", "q.pop(0)", 3},
+		{"q[0] < 5", "", "q[0] += 1", 4},
+		{"q[0] < 3", "", "q.append(q.pop(0))", 2},
+		{"tank.level >= 15 L", "", "tank.take(10 L)", 4},
+		{"strength < 4", "", "strength += 1", 3},
+		{"order.left < 3", "", "order = job(order.left + 1)", 3},
+		{"n >= 10", "if: n > 20,", "n -= 1", 5},
+		{"n >= 10", "after: 3 s,", "n -= 1", 3},
+		{"n >= 10", "after: 0 s,", "n -= 10", 2},
+		{"n >= 10", "", "n = n", 1},
+		{"n >= 10", "", "n -= 10 if open else 0", 1},
+		{"tank.level >= 0 L", "", "tank.add(1 L)", 1},
+		{"n >= 10", "once: true,", "n += 1", 1},
+		{"n >= 10", "", "n = 0", 1},
+		{"n >= 10", "", "m += n", 1},
+		{"not open", "after: 1 s,", "open = true", 1},
+		{"len(q) > 0", "", "m = q.index(2)", 1},
+		{"tank.share > 0.5", "", "move.go(point(1 km, 0 m))", 1},
+		{"tank.share > 0.5", "", "tank.set_drain(1 L/s)", 1},
+		{"move.travelled > 1 m or n > 0", "", "move.head(90 deg)", 1},
 	} {
 		rule := fmt.Sprintf(`{when: "%s", %s do: "%s; count(runs)"}`, c.when, c.keys, c.do)
 		t.Run(rule, func(t *testing.T) {
 			s := caseOf(t, repeatingDock, rule)
 			s.Run(2).Expect("runs", c.runs, 0)
-			if got := !slices.Contains(s.Load().Program.Unaffected, compat.RepeatingRules); got != c.isCorrected {
-				t.Errorf("a stored run is affected: %v, want %v", got, c.isCorrected)
-			}
 		})
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/internal/record/mapdraw"
 	"github.com/simnode/simnode/internal/record/report"
 	"github.com/simnode/simnode/internal/testing/platformtest"
@@ -43,9 +42,6 @@ platforms: [{template: centre}, {template: ship, tracks: ais.csv}]
 	r.Expect("strength.blue", 2, 0)
 
 	p := c.Load().Program
-	if !slices.Contains(compat.Since(p, 0), compat.LateTracks) {
-		t.Error("the correction does not concern the scenario")
-	}
 	q, err := participant.Describe(p).Question([]string{"ship"}, []string{"x"})
 	if err != nil {
 		t.Fatal(err)

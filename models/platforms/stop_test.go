@@ -3,7 +3,6 @@ package platforms_test
 import (
 	"testing"
 
-	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -40,11 +39,9 @@ platforms: [{template: judge}, {template: clock}]
 	if want := sim.Time(3*sim.Second + 1); r.Final.End != want {
 		t.Errorf("the run ended at %v, want %v", r.Final.End, want)
 	}
-	expectCorrected(t, c, compat.LateStops, true)
 
 	for keys, ticks := range map[string]float64{"end: 100 s": 3, "end: 10000 s\nlookahead: 1 s": 9} {
 		parallel := caseOf(t, scenario, keys)
 		parallel.Run(2).Expect("ticks", ticks, 0)
-		expectCorrected(t, parallel, compat.LateStops, false)
 	}
 }

@@ -117,7 +117,6 @@ func defined(c *Call, t Type, x *Expr, compute func(float64) float64) *Expr {
 }
 
 func callLog10(c *Call) *Expr {
-	c.unit.CallsLog10 = true
 	plain := Type{Kind: Number}
 	return ofOne(plain, plain, log10)(c)
 }

@@ -76,10 +76,6 @@ type Compiler struct {
 	Tests []Test
 	// ExponentialTimes lists the calls that draw a duration from an exponential distribution.
 	ExponentialTimes []Place
-	// CallsLog10 is set once a script has called log10.
-	CallsLog10 bool
-	// FreesNameInLoop is set once a while loop has had a name that Starlark reserves.
-	FreesNameInLoop bool
 	// Observer is nil unless the references of scripts are wanted.
 	Observer Observer
 	// OnTextComparison, unless nil, is called for each two texts that a script compares.
@@ -199,7 +195,7 @@ func (u *unit) parse() ([]syntax.Stmt, bool) {
 	}
 	file, err := new(syntax.FileOptions).Parse("", u.readLiterals(), 0)
 	if err == nil {
-		u.restoreNames(file, false)
+		restoreNames(file)
 		return file.Stmts, true
 	}
 	offset, message := 0, err.Error()

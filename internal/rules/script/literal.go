@@ -45,20 +45,18 @@ func isFreed(word string) bool {
 const fullWidth = 'ａ' - 'a'
 
 // restoreNames turns the wide letters in names back into ASCII.
-func (u *unit) restoreNames(root syntax.Node, isInLoop bool) {
+func restoreNames(root syntax.Node) {
 	syntax.Walk(root, func(n syntax.Node) bool {
 		switch n := n.(type) {
 		case *syntax.WhileStmt: // which syntax.Walk cannot enter
-			u.restoreNames(&syntax.IfStmt{Cond: n.Cond, True: n.Body}, true)
+			restoreNames(&syntax.IfStmt{Cond: n.Cond, True: n.Body})
 			return false
 		case *syntax.Ident:
 			letters := []rune(n.Name)
 			letters[0] -= fullWidth
-			if !isFreed(string(letters)) {
-				break
+			if isFreed(string(letters)) {
+				n.Name = string(letters)
 			}
-			u.FreesNameInLoop = u.FreesNameInLoop || isInLoop
-			n.Name = string(letters)
 		}
 		return true
 	})

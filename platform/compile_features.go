@@ -1,0 +1,59 @@
+package platform
+
+import (
+	"slices"
+
+	"github.com/simnode/simnode/internal/base/feature"
+)
+
+// reportFeatures tells the builder what the scenario uses, so that its stored work is computed
+// again only after a correction of one of those features. The readers of files report their own.
+func (c *compiler) reportFeatures() {
+	w := c.world
+	c.builder.Uses(feature.Platforms)
+	c.usesIf(w.earth, feature.Earth)
+	c.usesIf(!w.earth, feature.Plane)
+	c.usesIf(w.instant, feature.NoLookahead)
+	c.usesIf(!w.instant && w.lookahead < defaultLookahead, feature.ShortLookahead)
+	c.usesIf(!c.doc.Section("lookahead").Exists(), feature.DefaultLookahead)
+	c.usesIf(c.stops, feature.Stop)
+	for _, t := range append(slices.Clip(w.templates), c.services) {
+		c.usesIf(t.spawned, feature.Spawn)
+		c.usesIf(len(t.processes) > 0, feature.Process)
+		c.usesIf(t != c.services && !slices.Equal(t.slots, t.startOrder), feature.SettingAfterEvents)
+		for _, r := range t.rules {
+			c.usesIf(r.when != nil, feature.When)
+			c.usesIf(r.every != nil, feature.Every)
+			c.usesIf(r.at != nil, feature.At)
+		}
+		for _, s := range t.slots {
+			s.reportFeatures()
+		}
+	}
+}
+
+// reportFeatures reports the part, the settings that are written, and the members that are named.
+func (s *Slot) reportFeatures() {
+	c := s.compiler
+	c.builder.Uses(s.part.Name)
+	c.usesIf(len(s.followed) > 0, feature.SettingOverTime)
+	for _, setting := range s.settings {
+		c.builder.Uses(s.part.Name + "." + setting.Key)
+	}
+	for _, m := range s.members {
+		c.usesIf(m.used, s.part.Name+"."+m.name)
+	}
+}
+
+func (c *compilation) usesIf(isUsed bool, name string) {
+	if isUsed {
+		c.builder.Uses(name)
+	}
+}
+
+// hasPart reports whether any template has a part, or the scenario a service, of the given name.
+func (c *compiler) hasPart(name string) bool {
+	isNamed := func(s *Slot) bool { return s.part.Name == name }
+	has := func(t *template) bool { return slices.ContainsFunc(t.slots, isNamed) }
+	return has(c.services) || slices.ContainsFunc(c.world.templates, has)
+}
