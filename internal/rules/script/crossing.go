@@ -1,8 +1,6 @@
 package script
 
 import (
-	"math"
-
 	"go.starlark.net/syntax"
 
 	"github.com/simnode/simnode/fp"
@@ -65,9 +63,9 @@ func nextChange(op syntax.Token, a, b *Expr, holds func(*Frame) bool) func(*Fram
 			return firstChange(f, holds, is, f.Now.Add(max(wait, 1)))
 		}
 	case a.Cross != nil && !b.Drifts:
-		return crossing(a, b, op == syntax.LT || op == syntax.GE)
+		return crossing(a, op, b)
 	case b.Cross != nil && !a.Drifts:
-		return crossing(b, a, op == syntax.GT || op == syntax.LE)
+		return crossing(b, mirrored(op), a)
 	}
 	return nil
 }
@@ -114,17 +112,15 @@ func nextOfAny(operands []*Expr) func(*Frame) sim.Time {
 	}
 }
 
-// crossing waits for x to pass a level. If strict, the level itself counts as above.
-func crossing(x, level *Expr, strict bool) func(*Frame) sim.Time {
+// crossing waits for "x op level" to turn.
+func crossing(x *Expr, op syntax.Token, level *Expr) func(*Frame) sim.Time {
 	_, highest := level.Range()
 	cross := x.Cross(highest)
-	switch {
-	case cross == nil:
+	if cross == nil {
 		return nil
-	case strict:
-		return func(f *Frame) sim.Time { return cross(f, math.Nextafter(level.Number(f), math.Inf(-1))) }
 	}
-	return func(f *Frame) sim.Time { return cross(f, level.Number(f)) }
+	p := precisionOf(x, level)
+	return func(f *Frame) sim.Time { return cross(f, edgeOf(op, p, level.Number(f))) }
 }
 
 // firstChange returns the first tick after now at which holds no longer equals is. Rounding puts

@@ -7,6 +7,7 @@ import (
 	"go.starlark.net/syntax"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/rounding"
 	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/sim"
 )
@@ -185,17 +186,14 @@ func compare(at Place, op syntax.Token, a, b *Expr) *Expr {
 	switch kind := a.Type.Kind; {
 	case op == syntax.NEQ:
 		return not(compare(at, syntax.EQL, a, b))
-	case op == syntax.EQL && kind == Number && b.Const:
-		x, level := a.Number, b.Number(nil)
-		e.Bool = func(f *Frame) bool { return x(f) == level }
 	case op == syntax.EQL && kind == Number:
-		e.Bool = equal(a.Number, b.Number)
+		e.Bool = equalNumbers(a, b)
 	case op == syntax.EQL && kind == Bool:
 		e.Bool = equal(a.Bool, b.Bool)
 	case op == syntax.EQL && kind == Handle:
 		e.Bool = equal(a.Handle, b.Handle)
 	case op == syntax.EQL && kind == Position:
-		e.Bool = equal(a.Vec, b.Vec)
+		e.Bool = equalPositions(a.Vec, b.Vec)
 	case kind != Number:
 		return at.Report("", "%v cannot be compared with %v", a.Type, op)
 	default:
@@ -210,31 +208,6 @@ func compare(at Place, op syntax.Token, a, b *Expr) *Expr {
 
 func equal[T comparable](a, b func(*Frame) T) func(*Frame) bool {
 	return func(f *Frame) bool { return a(f) == b(f) }
-}
-
-func order(op syntax.Token, a, b *Expr) func(*Frame) bool {
-	x, y := a.Number, b.Number
-	switch {
-	case b.Const && op == syntax.LT:
-		level := y(nil)
-		return func(f *Frame) bool { return x(f) < level }
-	case b.Const && op == syntax.GT:
-		level := y(nil)
-		return func(f *Frame) bool { return x(f) > level }
-	case b.Const && op == syntax.LE:
-		level := y(nil)
-		return func(f *Frame) bool { return x(f) <= level }
-	case b.Const && op == syntax.GE:
-		level := y(nil)
-		return func(f *Frame) bool { return x(f) >= level }
-	case op == syntax.LT:
-		return func(f *Frame) bool { return x(f) < y(f) }
-	case op == syntax.LE:
-		return func(f *Frame) bool { return x(f) <= y(f) }
-	case op == syntax.GT:
-		return func(f *Frame) bool { return x(f) > y(f) }
-	}
-	return func(f *Frame) bool { return x(f) >= y(f) }
 }
 
 // arithmetic compiles an operation on numbers. The operands of a sum or remainder have one type.
@@ -254,6 +227,7 @@ func arithmetic(at Place, op syntax.Token, a, b *Expr) *Expr {
 		a = Constant(a.Type, 0) // the quotient then fails at once, rather than having no bounds
 	}
 	x, y := a.Number, b.Number
+	p := precisionOf(a, b)
 	aLow, aHigh := a.Range()
 	bLow, bHigh := b.Range()
 	e, possible := &Expr{Type: a.Type, Rate: rate(op, a, b)}, true
@@ -261,25 +235,20 @@ func arithmetic(at Place, op syntax.Token, a, b *Expr) *Expr {
 	switch op {
 	case syntax.PLUS:
 		e.step = stepOf(op, b)
-		e.Number = func(f *Frame) float64 { return x(f) + y(f) }
-		if b.Const {
-			term := y(nil)
-			e.Number = func(f *Frame) float64 { return x(f) + term }
-		}
-		e.Within(aLow+bLow, aHigh+bHigh)
+		e.Number = sumOf(a, b, 1)
+		e.Within(aLow+bLow, aHigh+bHigh).widen(rounding.Sum(aLow, bLow), rounding.Sum(aHigh, bHigh))
 	case syntax.MINUS:
 		e.step = stepOf(op, b)
-		e.Number = func(f *Frame) float64 { return x(f) - y(f) }
-		if b.Const {
-			term := y(nil)
-			e.Number = func(f *Frame) float64 { return x(f) - term }
-		}
-		e.Within(aLow-bHigh, aHigh-bLow)
+		e.Number = sumOf(a, b, -1)
+		e.Within(aLow-bHigh, aHigh-bLow).widen(rounding.Sum(aLow, -bHigh), rounding.Sum(aHigh, -bLow))
 	case syntax.STAR:
 		e.Type.Dim, possible = a.Type.Dim.Times(b.Type.Dim, 1)
 		e.Memoryless = cmp.Or(a.Memoryless.times(b), b.Memoryless.times(a))
 		e.Exponential = (a.Exponential && !b.fleeting) || (b.Exponential && !a.fleeting)
 		e.Number = func(f *Frame) float64 { return fp.Unfused(x(f) * y(f)) }
+		if e.Type.Dim == (units.Dim{}) {
+			e.Number = func(f *Frame) float64 { return rounding.Plain(fp.Unfused(x(f) * y(f))) }
+		}
 		e.spanning(aLow*bLow, aLow*bHigh, aHigh*bLow, aHigh*bHigh)
 	case syntax.SLASH:
 		e.Type.Dim, possible = a.Type.Dim.Times(b.Type.Dim, -1)
@@ -287,16 +256,22 @@ func arithmetic(at Place, op syntax.Token, a, b *Expr) *Expr {
 		e.Exponential = a.Exponential && !b.fleeting
 		y = nonZero(at, b)
 		e.Number = func(f *Frame) float64 { return x(f) / y(f) }
+		if e.Type.Dim == (units.Dim{}) {
+			e.Number = func(f *Frame) float64 { return p.Quotient(x(f), y(f)) }
+		}
 		if bLow > 0 || bHigh < 0 {
 			e.spanning(aLow/bLow, aLow/bHigh, aHigh/bLow, aHigh/bHigh)
 		}
 	case syntax.SLASHSLASH:
 		y, e.Type = nonZero(at, b), Type{Kind: Number}
-		e.Number = func(f *Frame) float64 { return math.Floor(x(f) / y(f)) }
+		e.Number = func(f *Frame) float64 { return math.Floor(p.Quotient(x(f), y(f))) }
 	case syntax.PERCENT:
 		y = nonZero(at, b)
-		e.Number = func(f *Frame) float64 { return remainder(x(f), y(f)) }
+		e.Number = func(f *Frame) float64 { return p.Remainder(x(f), y(f)) }
 		e.Within(min(0, bLow), max(0, bHigh))
+	}
+	if low, high := e.Range(); e.Type.Dim == (units.Dim{}) {
+		e.widen(rounding.Plain(low), rounding.Plain(high))
 	}
 	if !possible {
 		return at.Report("check the units", "the unit of the result has too high an exponent")
@@ -307,13 +282,11 @@ func arithmetic(at Place, op syntax.Token, a, b *Expr) *Expr {
 // spanning bounds a number by the least and greatest of four candidates.
 func (e *Expr) spanning(a, b, c, d float64) { e.Within(min(a, b, c, d), max(a, b, c, d)) }
 
-// remainder has the sign of the divisor, as in Python.
-func remainder(x, y float64) float64 {
-	r := math.Mod(x, y)
-	if r != 0 && (r < 0) != (y < 0) {
-		r += y
+// widen lets the bounds of a number include what they come to without their errors of rounding.
+func (e *Expr) widen(low, high float64) {
+	if e.Bounds != nil {
+		e.Within(min(e.Bounds[0], low), max(e.Bounds[1], high))
 	}
-	return r
 }
 
 func nonZero(at Place, e *Expr) func(*Frame) float64 {

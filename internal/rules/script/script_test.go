@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/rounding"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -214,13 +215,15 @@ func randomNumber(t *rapid.T, v variables, depth int) (string, float64) {
 	x, p := randomNumber(t, v, rapid.IntRange(0, depth-1).Draw(t, "depth"))
 	y, q := randomNumber(t, v, depth-1)
 	chosen := q
-	if p < q {
-		chosen = p + 1
+	if rounding.Amount.Less(p, q) {
+		chosen = rounding.Sum(p, 1)
 	}
 	i := rapid.IntRange(0, 7).Draw(t, "operation")
 	forms := []string{"(%s + %s)", "(%s - %s)", "(%s * %s)", "(%s / (abs(%s) + 1))", "min(%s, %s)", "max(%s, -%s)",
 		"(%[1]s + 1 if %[1]s < %[2]s else %[2]s)", "(sqrt(abs(%s)) - %s)"}
-	values := []float64{p + q, p - q, fp.Unfused(p * q), p / (math.Abs(q) + 1), min(p, q), max(p, -q), chosen, math.Sqrt(math.Abs(p)) - q}
+	sum, plain := rounding.Sum, rounding.Plain
+	values := []float64{sum(p, q), sum(p, -q), plain(fp.Unfused(p * q)), plain(p / sum(math.Abs(q), 1)), min(p, q),
+		max(p, plain(-q)), chosen, sum(math.Sqrt(math.Abs(p)), -q)}
 	return fmt.Sprintf(forms[i], x, y), values[i]
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/rounding"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -85,17 +86,27 @@ func (t *Table) Complete() (line int, help, problem string) {
 }
 
 // place maps x into the first period. It returns the mapped value, the number of the period that
-// contains x, and the index of the last row whose key is at most the mapped value.
+// contains x, and the index of the last row whose key is at most the mapped value. A value that
+// differs from a key only by rounding is mapped to that key.
 func (t *Table) place(x float64) (within, period float64, i int) {
-	first := t.Rows[0].Key
+	first, p := t.Rows[0].Key, t.Key.Precision()
 	if t.Period > 0 {
 		period = math.Floor((x + t.Shift - first) / t.Period)
-		x = x + t.Shift - fp.Unfused(period*t.Period)
-		if !(first < x && x < first+t.Period) {
-			x = max(first, min(x, math.Nextafter(first+t.Period, first)))
+		if p == rounding.Time {
+			x = x + t.Shift - fp.Unfused(period*t.Period)
+		} else {
+			x = rounding.Sum(x+t.Shift, -fp.Unfused(period*t.Period))
+		}
+		x = max(x, first)
+		if p.AtMost(first+t.Period, x) {
+			return first, period + 1, 0
 		}
 	}
-	return x, period, sort.Search(len(t.Rows), func(i int) bool { return t.Rows[i].Key > x }) - 1
+	i = sort.Search(len(t.Rows), func(i int) bool { return !p.Less(t.Rows[i].Key, x) })
+	if i < len(t.Rows) && p.Equal(t.Rows[i].Key, x) {
+		return t.Rows[i].Key, period, i
+	}
+	return x, period, i - 1
 }
 
 // at returns the value for a number, or NaN if there is none.

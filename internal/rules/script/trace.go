@@ -95,9 +95,7 @@ func tracedOrder(op syntax.Token, a, b *Expr) func(*Frame) bool {
 		}
 		x := a.Number(f)
 		y := b.Number(f)
-		holds := (x < y && (op == syntax.LT || op == syntax.LE)) ||
-			(x > y && (op == syntax.GT || op == syntax.GE)) ||
-			(x == y && (op == syntax.LE || op == syntax.GE))
+		holds := isInOrder(op, precisionOf(a, b), x, y)
 		outcome := int64(0)
 		if holds {
 			outcome = 1
