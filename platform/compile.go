@@ -115,6 +115,7 @@ func newCompiler(b *sim.Builder, doc *scenario.Document, catalogue []Part) *comp
 	c.common = &Slot{compiler: c, template: c.services, at: doc.Section("model")}
 	c.places = &placeReader{compilation: base, files: c.files}
 	c.roster = &roster{compilation: base, compiler: c, files: c.files, places: c.places}
+	c.roster.usedAsPlaces = map[sim.EntityID]bool{}
 	c.survey = &survey{world: w, roster: c.roster, services: c.services}
 	w.compiler = c
 	return c
@@ -228,6 +229,8 @@ func (c *compiler) assemble() {
 	c.messages.check()
 	c.checkCrossSections()
 	c.roster.checkPopulated()
+	c.roster.refuseUnplaced()
+	w.findAncestors()
 }
 
 func (c *compiler) defineKinds() {

@@ -151,6 +151,7 @@ func (s *scope) ahead(c *script.Call) *script.Expr {
 
 func (s *scope) bearing(c *script.Call) *script.Expr {
 	c.Takes("to", "other")
+	s.usesPositionUnless(c, "other")
 	w := s.compiler.world
 	from := s.compiler.ownPosition()
 	to := c.Arg("to", positionType())
@@ -165,6 +166,7 @@ func (s *scope) bearing(c *script.Call) *script.Expr {
 
 func (s *scope) inside(call *script.Call) *script.Expr {
 	call.Takes("area", "position")
+	s.usesPositionUnless(call, "position")
 	c := s.compiler
 	w := c.world
 	area := call.Arg("area", script.HandleOf(areaName))

@@ -42,6 +42,7 @@ func (s *scope) contact(of *script.Expr, at script.Place) script.Memory {
 
 // fixture returns the place of a named platform that has no mover, or nil.
 func (s *scope) fixture(of *script.Expr) *script.Expr {
+	s.usesPositionOf(of)
 	if !of.Const {
 		return nil
 	}
@@ -110,6 +111,7 @@ func (s *scope) end(e *script.Expr) end {
 
 func (s *scope) distance(call *script.Call) *script.Expr {
 	call.Takes("to", "other")
+	s.usesPositionUnless(call, "other")
 	c := s.compiler
 	w := c.world
 	arg := func(name string) end {

@@ -37,7 +37,7 @@ type engineLimits struct {
 const defaultLookahead = 100 * sim.Millisecond
 
 // anyDistance exceeds the distance between any two positions, in metres.
-const anyDistance = 1e12
+const anyDistance = spatial.AnyDistance
 
 // derived is a limit of the engine, with what has set it.
 type derived struct {
@@ -74,14 +74,7 @@ func farthest(space sim.Space) float64 {
 	if space.Kind == sim.Earth {
 		return 4 * spatial.EarthRadius
 	}
-	longest := anyDistance
-	low, high := space.Bounds.Min, space.Bounds.Max
-	for i, size := range []float64{high.X - low.X, high.Y - low.Y, high.Z - low.Z} {
-		if space.Kind == sim.Torus && space.Periodic[i] && i < space.Dims {
-			longest = min(longest, size/2)
-		}
-	}
-	return longest
+	return anyDistance
 }
 
 // readLookahead reads the key before the parts are installed, which need to know whether it is 0.
@@ -201,7 +194,7 @@ func (lim *engineLimits) set() {
 		for _, g := range t.glances {
 			t.looks.raise(g.value, g.by)
 		}
-		reach := min(t.looks.value, w.everywhere)
+		reach := w.rangeFor(t.looks.value)
 		t.kind.SetRange(reach)
 		t.declareParents()
 		// The engine narrows this again for all but the regions of a few far-sighted platforms.

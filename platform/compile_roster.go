@@ -26,6 +26,8 @@ type roster struct {
 	listsPlatforms bool
 	// keepsApart is set if the scenario has the key apart.
 	keepsApart bool
+	// usedAsPlaces holds the named platforms whose positions scripts use.
+	usedAsPlaces map[sim.EntityID]bool
 }
 
 // maxPlatforms limits the platforms at the start.
@@ -183,17 +185,6 @@ func (ros *roster) place(b *batch) {
 	}
 	b.positions = make([]sim.Vec, ros.sampled(n))
 	ros.locate(b)
-	ros.checkPlace(b)
-}
-
-// checkPlace refuses platforms that would move on the earth from 0°, 0°, for lack of a place.
-func (ros *roster) checkPlace(b *batch) {
-	hasPlace := b.node.Get("at").Written() || b.node.Get("in").Written()
-	moves := slices.ContainsFunc(b.template.slots, func(s *Slot) bool { return s.part.Role == MoverRole })
-	if ros.world.earth && moves && !hasPlace && len(b.positions) > 0 {
-		b.node.Warn(warning.Refused, "add a place, as in \"at: {lat: 40 deg, lon: -74 deg}\" or \"in: AREA\"",
-			"%s has a mover, but the entry does not say where on the earth it starts", b.template.name)
-	}
 }
 
 // locate sets the positions of a batch from its key "at" or "in". If it has neither key, all
@@ -275,10 +266,13 @@ func (ros *roster) addBatch(b *batch) {
 		ros.names.expectNames(len(b.publics))
 	}
 	nameKey := b.node.Get("name")
+	lacksPlace := ros.lacksPlace(b)
 	for i, at := range b.positions {
 		id := b.first + sim.EntityID(i)
 		public := b.publicOf(i)
-		ros.extent.extend(at)
+		if !lacksPlace {
+			ros.extent.extend(at)
+		}
 		if len(t.ids) < maxFew {
 			t.ids = append(t.ids, id)
 		}

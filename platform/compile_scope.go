@@ -142,7 +142,9 @@ func (s *scope) own(name string) *script.Expr {
 		if a.name == name {
 			s.compiler.names.refuseIfHiding(name)
 			s.template.readsParent = s.template.readsParent || name == "parent"
-			return s.template.notingAssignments(s.compiler.noteAttribute(name, a.compile(s.compiler)))
+			e := s.compiler.noteAttribute(name, a.compile(s.compiler))
+			s.notePlaceName(name, e)
+			return s.template.notingAssignments(e)
 		}
 	}
 	return nil

@@ -23,7 +23,7 @@ type survey struct {
 }
 
 // prospect is what the scenario says before the run about the platforms of a template. It is only
-// for warnings, and leaves out what scripts compute and what comes from outside.
+// for checks, and leaves out what scripts compute and what comes from outside.
 type prospect struct {
 	// altitudes holds the least and the greatest altitude, or is nil if none is known.
 	altitudes []float64
@@ -31,6 +31,14 @@ type prospect struct {
 	mayClimb bool
 	// sides and groups have a bit for each side and group that a platform starts with.
 	sides, groups uint32
+	// beside holds the templates that it spawns where it is.
+	beside []*template
+	// usesPosition is set if a script depends on where its platform is.
+	usesPosition bool
+	// parentNames holds each use of the name parent.
+	parentNames []*script.Expr
+	// usesPositionOfParent is set if one of those uses stands for a position.
+	usesPositionOfParent bool
 }
 
 func (p *prospect) addAltitudes(altitudes ...float64) {
@@ -169,6 +177,9 @@ func (t *template) spawnedBy(parent *template, at *script.Expr) {
 	t.sendTo(at)
 	if c.scripts.Guard == script.Unreachable {
 		return
+	}
+	if c.ownPositions[at] {
+		parent.prospect.beside = append(parent.prospect.beside, t)
 	}
 	c.survey.inheritances = append(c.survey.inheritances, func() {
 		sides := parent.prospect.sides

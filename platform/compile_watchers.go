@@ -27,17 +27,16 @@ func (v *watcher) derive(w *World, speed float64) {
 	}
 	late := fp.Unfused(2 * w.lookahead.Seconds())
 	usual := max(v.radius/speed/4, minReview.Seconds())
-	period := min(usual, fp.Unfused((w.everywhere-v.radius)/speed/2)-late)
-	if w.earth && period < minReview.Seconds() {
-		period = usual // the reach covers the whole earth, so nobody can come from beyond it
-	}
-	if period < max(w.lookahead, 1).Seconds() && w.space.Spec().Kind == sim.Torus {
-		v.at.Errorf("make the space larger, or the distance or the lookahead smaller",
-			"a distance of %g m cannot be watched on so small a torus at %g m/s", v.radius, speed)
+	longest := min(w.everywhere, w.space.HalfPeriod())
+	period := min(usual, fp.Unfused((longest-v.radius)/speed/2)-late)
+	isTooShort := period < max(w.lookahead, 1).Seconds() && w.space.Spec().Kind == sim.Torus
+	if isTooShort || (w.earth && period < minReview.Seconds()) {
+		period = usual // the reach may then cover the whole space, so nobody can come from beyond it
+		longest = w.everywhere
 	}
 	period = max(period, max(w.lookahead, 1).Seconds())
 	v.period = sim.FromSeconds(period)
-	v.reach = min(v.radius+fp.Unfused(2*speed*(period+late)), w.everywhere)
+	v.reach = min(v.radius+fp.Unfused(2*speed*(period+late)), longest)
 }
 
 // joinWatchers gives each template its audience, and gives both the watching and the watched

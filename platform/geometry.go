@@ -24,6 +24,15 @@ type geometry struct {
 	everywhere float64
 }
 
+// rangeFor returns the range to ask of the engine in order to see so far. Beyond half of a torus,
+// the engine knows only the whole space.
+func (g *geometry) rangeFor(metres float64) float64 {
+	if metres > g.space.HalfPeriod() {
+		return g.everywhere
+	}
+	return min(metres, g.everywhere)
+}
+
 // Speed returns the speed of a motion at a time, in m/s.
 func (g *geometry) Speed(m sim.Motion, t sim.Time) float64 {
 	if t < m.Start || t >= m.Stop {

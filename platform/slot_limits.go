@@ -15,19 +15,15 @@ func (s *Slot) Moves(speed float64) {
 
 // Looks declares how far the part looks with Platform.Near and Platform.See, in metres. Infinity
 // stands for the whole space, and makes every region hold a copy of every platform.
-func (s *Slot) Looks(radius float64) {
-	w := s.compiler.world
-	if radius > w.everywhere && !math.IsInf(radius, 1) && w.space.Spec().Kind == sim.Torus {
-		s.Errorf("make the space larger or the range smaller",
-			"a range of %g m is more than half of the torus", radius)
-	}
-	s.template.looks.raise(radius, s.at.Path())
-}
+func (s *Slot) Looks(radius float64) { s.template.looks.raise(radius, s.at.Path()) }
 
 // Spawns declares how far from its platform the part spawns others, in metres. Infinity stands for
 // the whole space.
 func (s *Slot) Spawns(radius float64) {
 	s.compiler.limits.spawnsWithin(s.template, min(radius, anyDistance), s.at.Path())
+	if !math.IsInf(radius, 1) {
+		s.spawnsBeside()
+	}
 }
 
 // Delays declares that the part needs a lookahead of at most d, because the part sends events with

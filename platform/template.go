@@ -100,6 +100,8 @@ type template struct {
 	spawnedOften bool
 	// parents holds the templates that can spawn it. nil stands for any.
 	parents []*template
+	// spawnedFrom has a bit for each template from which it can descend.
+	spawnedFrom uint64
 	// unseen is set if its platforms do not publish; see findUnseen.
 	unseen bool
 	// removes is set if one of its scripts calls remove.

@@ -182,14 +182,29 @@ func (s *Space) CheckMotion(m sim.Motion) error {
 	return nil
 }
 
+// AnyDistance is the range that stands for a whole plane or torus, in metres.
+const AnyDistance = 1e12
+
+// HalfPeriod returns half of the shortest periodic axis of a torus, and otherwise infinity. Up to
+// that distance, only one way leads to each position.
+func (s *Space) HalfPeriod() float64 {
+	half := math.Inf(1)
+	for _, a := range s.axes {
+		if a.periodic {
+			half = min(half, a.period/2)
+		}
+	}
+	return half
+}
+
 // CheckRange checks whether r metres can be the range of a model: finite, not negative, and on a
-// torus no more than half of each period, so that nothing is in range twice. The error is an
-// *Error.
+// torus no more than half of each period, so that nothing is in range twice. With AnyDistance, a
+// model asks for each entity once, by the shortest way. The error is an *Error.
 func (s *Space) CheckRange(r float64) error {
 	if !finite(r) || r < 0 {
 		return fault("range", "%v m: a range must be a finite number of metres, 0 or more", r)
 	}
-	if s.spec.Kind != sim.Torus {
+	if s.spec.Kind != sim.Torus || r >= AnyDistance {
 		return nil
 	}
 	for i, a := range s.axes {

@@ -223,16 +223,6 @@ platforms: [{template: post}, {template: mobile, at: "point(0, 0)"}]
 	}
 }
 
-func TestExactTimesNeedRoomOnATorus(t *testing.T) {
-	sensing(t, `
-end: 1 min
-space: {kind: torus, size: [1 km, 1 km]}
-templates:
-  walker: {parts: {move: {is: rails, speed: 1 m/s}, eye: {is: sensor, range: 500 m}}}
-platforms: [{template: walker}]
-`).Refused("cannot be watched on so small a torus")
-}
-
 func TestASensorRefusesWhatItCannotDo(t *testing.T) {
 	for _, c := range [][3]string{
 		{"", "sees: [post]", "post.eye needs a range"},
@@ -250,7 +240,7 @@ func TestASensorRefusesWhatItCannotDo(t *testing.T) {
 		{"", "range: 1 km, every: 0 s, probability: 0.5", "more than 0 s"},
 		{"", "range: 1 km, sector: 400 deg", "at most 360 deg"},
 		{"", "range: 1 km, every: 1 s, probability: 2", "at most 1"},
-		{"space: {kind: torus, size: [1 km, 1 km]}", "range: 1 km, every: 1 s", "more than half of the torus"},
+		{"space: {kind: torus, size: [1 km, 1 km]}", "range: 1 km, every: 1 s, range_error: 1 m", "more than half of the torus"},
 	} {
 		sensing(t, `
 end: 1 min

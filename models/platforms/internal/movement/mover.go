@@ -19,7 +19,7 @@ type moverSettings struct {
 	Route    platform.Route  `optional:"yes" doc:"a route to follow from the start"`
 	Repeat   string          `default:"once" enum:"once,loop,back_and_forth" doc:"whether and how to repeat that route"`
 	Pause    platform.Number `unit:"s" min:"0 s" optional:"yes" read:"use" doc:"how long it waits at each waypoint of follow or wander"`
-	Sight    float64         `unit:"m" above:"0 m" optional:"yes" doc:"how far it can see a target; by default unlimited (half way round a torus), which makes each region keep a copy of every platform"`
+	Sight    float64         `unit:"m" above:"0 m" optional:"yes" doc:"how far it can see a target; by default unlimited, which makes each region keep a copy of every platform"`
 	Review   sim.Duration    `default:"10 s" min:"20 ms" doc:"the maximum time between two checks on a target"`
 
 	limitSettings

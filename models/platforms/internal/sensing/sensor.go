@@ -132,6 +132,7 @@ func installSensor(slot *platform.Slot, set *sensorSettings) {
 		s.installEquation()
 	}
 	s.checkEarth(reach)
+	s.checkTorus(reach)
 	if slot.Looks(s.sight.groundReach(reach)); !s.hasEquation() && !strings.Contains(strings.Join(slot.Setting("probability").Words(), ""), ".alt") {
 		checkHeights(slot, set.Sees, reach)
 	}

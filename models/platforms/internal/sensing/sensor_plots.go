@@ -45,6 +45,17 @@ func (s *sensor) declarePlots() {
 	}
 }
 
+// checkTorus refuses what needs an unambiguous direction, if the sensor sees more than halfway round.
+func (s *sensor) checkTorus(reach float64) {
+	errs := s.RangeError > 0 || s.BearingError > 0 || s.written("false_alarms")
+	followsEdges := s.Follows() && (s.Sector < 360 || s.hasLimits())
+	if reach > s.slot.World().Space().HalfPeriod() && (errs || followsEdges) {
+		s.slot.Errorf("make the space larger or the range smaller",
+			"a range of %g m is more than half of the torus, where directions jump; "+
+				"that rules out errors and false alarms, and without scans also limits of the cover", reach)
+	}
+}
+
 // endScan raises a scan's false alarms, which lie within reach, and then the signal scanEnded.
 func (s *sensor) endScan(p *platform.Platform, state *sensorState, reach float64) {
 	if s.FalseAlarms.Given() {

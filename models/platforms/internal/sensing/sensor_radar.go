@@ -113,6 +113,7 @@ func (s *sensor) installEquation() {
 		} else if !s.Range.Given() {
 			s.slot.Looks(s.sight.groundReach(q.reach))
 			s.checkEarth(q.reach)
+			s.checkTorus(q.reach)
 		}
 	})
 }
