@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -100,17 +99,9 @@ func (lim *engineLimits) readLookahead() {
 }
 
 // chooseForQueues gives a scenario with queues lookahead 0, since any other lengthens each visit to
-// a queue. If a part cannot work with 0, only the user knows which delay is too short to matter.
+// a queue.
 func (lim *engineLimits) chooseForQueues() {
-	queue := lim.firstSlot("resource", "buffer", "dispatcher")
-	if queue == nil {
-		return
-	}
-	if s := lim.firstSlot("effector", "aggregate"); s != nil {
-		s.at.Key().Warn(warning.Refused,
-			`add a top-level line with a time that is too short to matter, such as "lookahead: 1 ms"`,
-			"the part %s needs a lookahead above 0, but each visit to the %s %s then takes two lookaheads longer",
-			s.part.Name, queue.part.Name, queue)
+	if lim.firstSlot("resource", "buffer", "dispatcher") == nil {
 		return
 	}
 	lim.zeroForQueues = true

@@ -7,18 +7,20 @@ import "github.com/simnode/simnode/sim"
 type Exchange[P any] struct {
 	event  sim.Event[P]
 	handle func(p *Platform, payload P)
+	// arrival replaces both for a request with a lookahead.
+	arrival *Arrival[P]
 }
 
 // DefineAnswer is DefineEvent for an Exchange.
 func DefineAnswer[P any](s *Slot, name string, h func(p *Platform, payload P)) Exchange[P] {
-	return Exchange[P]{DefineEvent(s, name, sim.Interaction, h), h}
+	return Exchange[P]{event: DefineEvent(s, name, sim.Interaction, h), handle: h}
 }
 
 // DefineRequest is like DefineAnswer. With lookahead 0, a request arrives right after the event
-// that has sent it, so that the next platform to act sees its effect.
+// that has sent it, so that the next platform to act sees its effect. Otherwise it is an Arrival.
 func DefineRequest[P any](s *Slot, name string, h func(p *Platform, payload P)) Exchange[P] {
 	if !s.World().instant {
-		return DefineAnswer(s, name, h)
+		return Exchange[P]{arrival: DefineReport(s, name, h)}
 	}
 	s.mustBePart("DefineRequest")
 	event := sim.DefineEvent[P](s.Builder(), s.String()+"."+name, sim.System)
@@ -36,12 +38,16 @@ func DefineRequest[P any](s *Slot, name string, h func(p *Platform, payload P)) 
 			}
 		})
 	})
-	return Exchange[P]{event, h}
+	return Exchange[P]{event: event, handle: h}
 }
 
 // Send sends the exchange to a platform. With lookahead 0, the handler of one for the sender itself
 // may run before Send returns.
 func (e Exchange[P]) Send(p *Platform, to sim.EntityID, payload P) {
+	if e.arrival != nil {
+		e.arrival.Send(p, to, p.world.lookahead, payload)
+		return
+	}
 	// Filling a large buffer is a long chain of signals, which an event interrupts in time.
 	if p.world.instant && to == p.context.Self() && p.depth < maxChain/2 {
 		e.handle(p, payload)

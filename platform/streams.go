@@ -34,8 +34,9 @@ func (t *template) lineageIn(state *core) *lineage {
 	return (*lineage)(unsafe.Add(unsafe.Pointer(state), t.lineage.offset))
 }
 
-// passOnLineage gives its key to a child that the platform is spawning.
+// passOnLineage gives its key and its descent to a child that the platform is spawning.
 func (p *Platform) passOnLineage(t *template, child *core) {
+	p.passOnDescent(t, child)
 	if own := p.template.lineageIn(p.core); own != nil {
 		t.lineageIn(child).Key = childKey(own.Key, own.Children)
 		own.Children++

@@ -55,6 +55,7 @@ type template struct {
 	deck    State[deck]
 	ride    State[ride]
 	lineage State[lineage]
+	ties    ties
 	// late is defined only if a rule awaits a LateChange.
 	late State[lateChanges]
 	// setters holds the calls of gauge that the run checks at its end.

@@ -65,7 +65,7 @@ platforms: [{template: web}]
 	}
 }
 
-func TestQueuesBesideAPartThatNeedsALookaheadAskForTheKey(t *testing.T) {
+func TestAnEffectorBesideQueuesNeedsNoLookahead(t *testing.T) {
 	const text = `
 end: 1 min
 templates:
@@ -74,7 +74,7 @@ templates:
   crate: {rules: [{on: removed, do: count(lifted)}]}
 platforms: [{template: crane}, {template: crate}]
 `
-	caseOf(t, text).Refused(`such as "lookahead: 1 ms"`)
+	caseOf(t, text).Run().Expect("lifted", 1, 0)
 	caseOf(t, text+"lookahead: 1 ms").Run(2).Expect("lifted", 1, 0)
 }
 

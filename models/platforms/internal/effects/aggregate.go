@@ -102,7 +102,6 @@ func AggregatePart() platform.Part {
 }
 
 func installAggregate(slot *platform.Slot, set *aggregateSettings) {
-	slot.NeedsLookahead()
 	slot.Adjustable("spread")
 	a := &aggregate{aggregateSettings: set, slot: slot, state: platform.DefineState[aggregateState](slot),
 		hasSplit:  platform.DefineSignal[sim.None](slot, "split", "it has become dormant, and its members are about to start"),

@@ -108,7 +108,6 @@ func EffectorPart() platform.Part {
 }
 
 func installEffector(slot *platform.Slot, set *effectorSettings) {
-	slot.NeedsLookahead()
 	e := &effector{effectorSettings: set, slot: slot, state: platform.DefineState[effectorState](slot)}
 	set.Effect = cmp.Or(set.Effect, slot.Name())
 	set.Exclusive = set.Exclusive || (set.Removes && !slot.Setting("exclusive").Exists())
@@ -306,9 +305,13 @@ func (e *effector) claimNext(p *platform.Platform) bool {
 	s, near := e.state.Of(p), e.inReach(p)
 	lost, began := slices.IndexFunc(near, func(target sim.Seen) bool { return target.ID == s.Target }), s.Began
 	next := e.firstFree(p, near[lost+1:])
-	// Moving targets could change their order forever, so allow only as many claims as there are
-	// targets.
-	if lost < 0 || next < 0 || p.Now().Sub(began)/(2*p.World().Lookahead()) >= sim.Duration(len(near)) {
+	if next < 0 {
+		return false
+	}
+	// While claims take time, moving targets could change their order forever, so allow only as many
+	// claims as there are targets. Otherwise the winner may already have removed the lost target.
+	claim := 2 * p.World().Lookahead()
+	if claim > 0 && (lost < 0 || p.Now().Sub(began)/claim >= sim.Duration(len(near))) {
 		return false
 	}
 	*s = effectorState{}

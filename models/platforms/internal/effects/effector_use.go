@@ -188,8 +188,9 @@ func (e *effector) share(p *platform.Platform, target platform.Contact) float64 
 // awaits reports whether the answer to a claim is that of this effector.
 func (e *effector) awaits(p *platform.Platform, a sim.Answer) bool {
 	s := e.state.Of(p)
-	return (s.Stage == useClaiming || s.Stage == useCommanded || s.Stage == useStopping) && s.Target == a.Target &&
-		p.Now() > s.Began && p.Now().Sub(s.Began)%(2*p.World().Lookahead()) == 0
+	claim := 2 * p.World().Lookahead()
+	isDue := claim == 0 || (p.Now() > s.Began && p.Now().Sub(s.Began)%claim == 0)
+	return (s.Stage == useClaiming || s.Stage == useCommanded || s.Stage == useStopping) && s.Target == a.Target && isDue
 }
 
 func (e *effector) answered(p *platform.Platform, won bool) {

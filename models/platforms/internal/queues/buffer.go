@@ -132,6 +132,7 @@ func installBuffer(slot *platform.Slot, set *bufferSettings) {
 	}
 	b.declareAttributes()
 	set.applyLabels(slot)
+	slot.HasQueue()
 	slot.Later(b.defineSeries)
 	slot.Later(b.definePortions)
 	slot.Later(b.defineReview)

@@ -180,6 +180,7 @@ func installPorter(slot *platform.Slot, set *porterSettings) {
 				o.miss(p)
 			}
 		})
+	slot.JoinsQueues()
 	slot.Later(o.findBuffers)
 	slot.Later(o.findMachine)
 	put := platform.Command(slot, "put", "puts an item into the buffer, as soon as there is room", o.put)

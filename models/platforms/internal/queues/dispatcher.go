@@ -55,7 +55,8 @@ type dispatcherState struct {
 }
 
 type birthsState struct {
-	// Births holds the birth of each of dispatcherState.Members.
+	// Births holds the birth of each of dispatcherState.Members. With a lookahead, that is the
+	// platform.Platform.SenderPlace of the report by which the member became free.
 	Births []platform.Birth
 }
 
@@ -307,6 +308,9 @@ func (d *dispatcher) receive(p *platform.Platform, r responderReport, birth plat
 		}
 		state.Busy--
 		*m = member{Last: r, Since: p.Now()}
+	}
+	if m.Since == p.Now() && d.births != nil && !p.World().Instant() {
+		d.births.Of(p).Births[at] = p.SenderPlace()
 	}
 	if !m.Busy && !r.Free {
 		d.deleteMember(p, at)

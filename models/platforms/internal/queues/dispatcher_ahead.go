@@ -43,7 +43,7 @@ func (all *dispatching) defineTrends(slot *platform.Slot) {
 		}
 		d.trends = new(platform.DefineState[trendsState](d.slot))
 		if all.trendReport == nil {
-			all.trendReport = new(platform.DefineEvent(slot, "trend_report", sim.Interaction, all.receive))
+			all.trendReport = platform.DefineReport(slot, "trend_report", all.receive)
 		}
 	}
 }

@@ -58,11 +58,11 @@ type dispatching struct {
 	// desks lists the dispatchers in the order of the scenario.
 	desks  []*dispatcher
 	order  sim.Event[order]
-	report sim.Event[responderReport]
+	report *platform.Arrival[responderReport]
 	// bornReport replaces report if any responder has a birth, and is otherwise nil.
 	bornReport *sim.Event[bornReport]
 	// trendReport replaces both while a rating changes steadily. It is nil if none can.
-	trendReport *sim.Event[trendReport]
+	trendReport *platform.Arrival[trendReport]
 }
 
 // templateTask is a type of task in a template, which has at most one dispatcher and one responder
@@ -83,7 +83,7 @@ func dispatchingOf(slot *platform.Slot) *dispatching {
 		task := p.World().Messages()[o.Task.Type]
 		all.responders[templateTask{p.Template(), task}].receive(p, o)
 	})
-	all.report = platform.DefineEvent(slot, "report", sim.Interaction, func(p *platform.Platform, r responderReport) {
+	all.report = platform.DefineReport(slot, "report", func(p *platform.Platform, r responderReport) {
 		all.receive(p, trendReport{Report: bornReport{Report: r}})
 	})
 	slot.Later(func() {
@@ -97,20 +97,22 @@ func dispatchingOf(slot *platform.Slot) *dispatching {
 }
 
 // defineBirths makes reports carry the responder's platform.Birth, if any responder can have one.
-// Dispatchers need it to break ties; see seniority.
+// Dispatchers need it to break ties; see seniority. With a lookahead, the order of the reports tells.
 func (all *dispatching) defineBirths(slot *platform.Slot) {
 	hasBirths := false
 	for _, r := range all.responders {
 		hasBirths = r.slot.HasBirths() || hasBirths
+	}
+	for _, d := range all.desks {
+		if hasBirths || d.slot.HoldsArrivals() {
+			d.births = new(platform.DefineState[birthsState](d.slot))
+		}
 	}
 	if !hasBirths {
 		return
 	}
 	all.bornReport = new(platform.DefineEvent(slot, "born_report", sim.Interaction,
 		func(p *platform.Platform, r bornReport) { all.receive(p, trendReport{Report: r}) }))
-	for _, d := range all.desks {
-		d.births = new(platform.DefineState[birthsState](d.slot))
-	}
 }
 
 // receive hands a report to the platform's dispatcher.
@@ -193,6 +195,7 @@ func installResponder(slot *platform.Slot, set *responderSettings) {
 		slot.Errorf("remove one, or use a different task type for it", "%s already takes the task %s", other.slot, set.Task.Name)
 	}
 	r.dispatching.responders[key] = r
+	slot.JoinsQueues()
 	joins := false
 	join.OnUse(func(platform.Use) { joins = true })
 	slot.Later(func() { r.findDispatcher(joins) })
@@ -275,14 +278,14 @@ func (r *responder) report(p *platform.Platform, to sim.EntityID, m responderRep
 		m.Rating, rate = r.Rating.Trend(p)
 	}
 	if rate != 0 {
-		r.dispatching.trendReport.Send(p.Context(), to, p.World().Lookahead(), trendReport{bornReport{m, p.Birth()}, rate})
+		r.dispatching.trendReport.Send(p, to, p.World().Lookahead(), trendReport{bornReport{m, p.Birth()}, rate})
 		return
 	}
 	if born := r.dispatching.bornReport; born != nil {
 		born.Send(p.Context(), to, p.World().Lookahead(), bornReport{m, p.Birth()})
 		return
 	}
-	r.dispatching.report.Send(p.Context(), to, p.World().Lookahead(), m)
+	r.dispatching.report.Send(p, to, p.World().Lookahead(), m)
 }
 
 func (r *responder) isFree(p *platform.Platform, desk sim.EntityID) bool {

@@ -99,6 +99,7 @@ func newLine[T any](slot *platform.Slot, set lineSettings, s server[T]) *line[T]
 		state:        platform.DefineState[lineState[T]](slot),
 	}
 	set.applyLabels(slot)
+	slot.HasQueue()
 	slot.Later(func() { l.series = defineLineStatistics(slot) })
 	slot.OnResults(l.warnOfLeftOut)
 	w := slot.World()

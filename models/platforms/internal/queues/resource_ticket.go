@@ -155,6 +155,7 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 				t.miss(p)
 			}
 		})
+	slot.JoinsQueues()
 	slot.Later(t.findResources)
 	request := platform.Command(slot, "request", "requests the resource", t.request)
 	platform.EndsWith(request, t.signals[granted], t.signals[refused], t.withdrawn)

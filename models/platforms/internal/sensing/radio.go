@@ -70,7 +70,7 @@ type radio struct {
 	network  platform.Text
 	variable func(*platform.Platform) platform.Text
 
-	arrive sim.Event[packet]
+	arrive *platform.Arrival[packet]
 	// retry ends the wait for the first lookahead.
 	retry sim.Event[waitingPacket]
 	// budget is nil unless the radio has a power.
@@ -103,7 +103,8 @@ func installRadio(slot *platform.Slot, set *radioSettings) {
 	if r.variable == nil && set.Network != "common" { // the default cannot be renamed
 		slot.DeclareShared(slot.Setting("network"), "network")
 	}
-	r.arrive = platform.DefineEvent(slot, "arrive", sim.Interaction, r.receive)
+	r.arrive = platform.DefineDelivery(slot, "arrive", r.receive)
+	slot.JoinsQueues()
 	slot.Provide(r)
 	if r.wired() {
 		slot.SendsAnywhere()
@@ -221,7 +222,7 @@ func (r *radio) spread(p *platform.Platform, k packet, since sim.Time) {
 		case r.budget != nil:
 			r.budget.send(p, to, delay, &k)
 		default:
-			to.radio.arrive.Send(p.Context(), to.id, delay, k)
+			to.radio.arrive.Send(p, to.id, delay, k)
 		}
 	}
 }
@@ -312,7 +313,7 @@ func (r *radio) receive(p *platform.Platform, k packet) {
 		r.transmit(p, k)
 	}
 	if mine || onward {
-		state.link(p.Context().Source(), p.Now())
+		state.link(p.Sender(), p.Now())
 	}
 }
 

@@ -17,7 +17,7 @@ type budget struct {
 	sends *emitter
 	// reach is the farthest that any peer can hear the radio.
 	reach  float64
-	arrive sim.Event[wave]
+	arrive *platform.Arrival[wave]
 	// snr is the signal-to-noise ratio of the last message received, in dB.
 	snr platform.State[float64]
 	// isStill is set if there are jammers, and neither they nor the radio can move.
@@ -47,7 +47,7 @@ func (r *radio) installBudget() {
 		b.beamwidth = 360
 		warnUnless(slot, false, "add a beamwidth", "sidelobes")
 	}
-	b.arrive = platform.DefineEvent(slot, "wave", sim.Interaction,
+	b.arrive = platform.DefineDelivery(slot, "wave",
 		func(p *platform.Platform, w wave) {
 			if !slot.Working(p) || r.networkOf(p) != w.Packet.Network {
 				return
@@ -149,7 +149,7 @@ func (b *budget) send(p *platform.Platform, to receiver, delay sim.Duration, k *
 	theirs := to.radio.budget
 	power := b.sends.at(to.distance) * theirs.gain / theirs.losses
 	if power/theirs.noise >= theirs.least {
-		theirs.arrive.Send(p.Context(), to.id, delay,
+		theirs.arrive.Send(p, to.id, delay,
 			wave{*k, p.Position(), power, b.sends.frequency})
 	}
 }
