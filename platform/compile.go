@@ -180,6 +180,7 @@ func (c *compiler) defineCommonSignals() {
 	w.sides.signal = DefineCommonSignal[relationChange](c.common, "relation_changed",
 		"a side has changed a relation")
 	w.recovered = DefineCommonSignal[recovery](c.common, "recovered", "a platform has come aboard")
+	w.recovered.Keep()
 }
 
 // readDeclarations reads the sections that declare names. Each may use the names before it.

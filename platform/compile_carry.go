@@ -291,6 +291,8 @@ func (c *compiler) needBoarding() {
 	w.boarding = b
 	b.boarded = DefineCommonSignal[carrierNews](c.common, "boarded", "the platform has boarded a carrier")
 	b.launched = DefineCommonSignal[carrierNews](c.common, "launched", "the platform has left its carrier")
+	b.boarded.KeepUntil(b.launched)
+	b.launched.KeepUntil(b.boarded)
 	b.refused = DefineCommonSignal[carrierNews](c.common, "refused",
 		"a carrier that it tried to board is full or no longer exists")
 	b.departed = DefineCommonSignal[recovery](c.common, "departed",

@@ -133,6 +133,7 @@ func (t *template) acceptMessage(a *acceptance, m *MessageType) {
 	m.bounded = append(m.bounded, &layout)
 	c.messages.sentByParts[m] = true
 	arrived := Signal[Message]{t.outside.addSignal(m.Name, "this message has arrived as an external input", &layout)}
+	arrived.Keep()
 	c.deferred.last = append(c.deferred.last, func() {
 		if !arrived.Heard(t.handle) && !c.doc.Failed() {
 			a.at.Errorf(fmt.Sprintf("add a rule such as \"on: %s.%s\"", outsideName, m.Name),

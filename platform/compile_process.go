@@ -71,7 +71,6 @@ func (t *template) compileProcess(node scenario.Node, isInList bool) {
 	pr.addLocals(t)
 	pr.followCommands(t)
 	pr.addWithdrawal(t)
-	pr.addTold(t)
 	t.isReadAtEnd = t.isReadAtEnd || pr.hasCommands() // for the lines in a warning of deadlock
 	c.world.started.s.listen(t, listener{ruleRank, timed(pr.label, pr.start)})
 	pr.listen(t)
@@ -207,28 +206,6 @@ func (t *template) addLocal(field string, l script.Local) keptLocal {
 	}
 }
 
-// addTold gives a bit to each lasting event that is the first cause of a wait.
-func (pr *process) addTold(t *template) {
-	var events []*signal
-	for _, w := range pr.waits {
-		if s := w.causes[0].event; s != nil && s.lasts != nil && !slices.Contains(events, s) {
-			events = append(events, s)
-		}
-	}
-	if events == nil {
-		return
-	}
-	name := fmt.Sprintf("process_%d_told", pr.number())
-	pr.told = State[toldState]{t, t.addField(name, reflect.TypeFor[toldState]())}
-	for _, w := range pr.waits {
-		for _, i := range w.events {
-			if bit := slices.Index(events, w.causes[i].event); bit >= 0 {
-				w.causes[i].toldBit = 1 << bit
-			}
-		}
-	}
-}
-
 // signals returns those that can end the cause.
 func (c *cause) signals() []*signal {
 	switch {
@@ -259,17 +236,15 @@ func (pr *process) listen(t *template) {
 			for _, s := range c.signals() {
 				l := listenerOf(s)
 				l.byWait[w.Number] = append(l.byWait[w.Number], i)
-				l.toldBit |= c.toldBit
 				if c.own != nil && !slices.Contains(l.commands, c.own) {
 					l.commands = append(l.commands, c.own)
 				}
 			}
 		}
 	}
-	t.compiler.deferred.last = append(t.compiler.deferred.last, func() {
-		pr.watchForMissed(t, listeners)
-		pr.warnOfUnawaitedCommands(t)
-	})
+	deferred := &t.compiler.deferred
+	deferred.later = append(deferred.later, func() { pr.addInbox(t, listeners) })
+	deferred.last = append(deferred.last, func() { pr.warnOfUnawaitedCommands(t) })
 }
 
 // watchConditions has the conditions of the current wait tested like that of a rule. The rule has no

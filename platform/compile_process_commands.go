@@ -25,7 +25,7 @@ func (m *Member) followed(do func(*script.Frame)) func(*script.Frame) {
 	call.loops = m.slot.compiler.scripts.Loops()
 	pr.calls = append(pr.calls, call)
 	return func(f *script.Frame) {
-		if call.replaces == nil {
+		if call.replaces == nil && call.clears == nil {
 			do(f)
 		} else {
 			call.give(platformOf(f), do)

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/warning"
-	"github.com/simnode/simnode/sim"
 )
 
 // This file finds the ways in which a process can overlook what it should wait for.
@@ -110,28 +109,6 @@ func hasEnded(part *Slot, e *ending) string {
 		return name + ".idle"
 	}
 	return ""
-}
-
-// watchForMissed makes the run warn if a message or the end of a command, which some wait of the
-// process names, comes while the process is at another wait. It must run when all listeners are
-// known.
-func (pr *process) watchForMissed(t *template, listeners []*processListener) {
-	var names []string
-	for _, l := range listeners {
-		s := l.signal
-		if !pr.awaitsEvent(func(event *signal) bool { return event == s }) || s.scriptListeners(t) > 1 {
-			continue
-		}
-		isMessage := t.compiler.messages.named(s.layout.Name) != nil
-		if s.endsCommand || (isMessage && s.listeners[t.number][0].rank == ruleRank) {
-			l.countsMissed = true
-			names = append(names, s.name)
-		}
-	}
-	if names != nil {
-		t.isReadAtEnd = true
-		t.world.reviews = append(t.world.reviews, func(f *sim.Final) { pr.warnOfMissed(f, t, distinct(names)) })
-	}
 }
 
 // awaitsEvent reports whether a wait of the process names an event that passes a test.

@@ -69,7 +69,7 @@ type MoveEnds struct {
 
 // DefineMoveEnds is for a part with the role MoverRole, whose signal of success is arrived.
 func DefineMoveEnds[T any](s *Slot, arrived Signal[T]) *MoveEnds {
-	return &MoveEnds{
+	m := &MoveEnds{
 		slot:     s,
 		arrived:  arrived.s,
 		done:     NewSignal[moveNews](),
@@ -77,6 +77,16 @@ func DefineMoveEnds[T any](s *Slot, arrived Signal[T]) *MoveEnds {
 		replaced: NewSignal[moveNews](),
 		declined: NewSignal[moveNews](),
 	}
+	arrived.KeepUntil(m.replaced)
+	arrived.s.markEnd(endsInSuccess)
+	return m
+}
+
+// TellsFailure is for a signal by which rules learn that a move has failed. Like arrived, it is kept
+// for a process until the mover's next command.
+func (m *MoveEnds) TellsFailure[T any](failed Signal[T]) {
+	failed.KeepUntil(m.replaced)
+	failed.s.markEnd(endsInFailure)
 }
 
 // Add lets a process wait for a command. endless may be nil. It returns what to change in a call

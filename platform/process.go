@@ -30,9 +30,9 @@ type process struct {
 	// withdrawal and withdrawalRecord are defined only if a wait can withdraw a command.
 	withdrawal       State[withdrawalState]
 	withdrawalRecord keptRecord
-	// told has a bit for each lasting event that is the first cause of a wait. The bit is set if the
-	// event's latest occurrence has ended a wait. told is defined only if there is such an event.
-	told State[toldState]
+	inbox            []*tray
+	// lookAgain is the signal that lookLater queues.
+	lookAgain []listener
 }
 
 type processState struct {
@@ -43,12 +43,9 @@ type processState struct {
 	Waits int32
 	Since sim.Time
 	Timer sim.Ref
-	// Missed counts the events that only this process could take, and that came while it was at
-	// another wait.
+	// Missed numbers the events that have gone to the inbox. Checkpoints know it by this name.
 	Missed int64
 }
-
-type toldState struct{ Bits uint64 }
 
 // processWait is a compiled call of wait.
 type processWait struct {
@@ -99,6 +96,7 @@ func (p *Platform) InProcess() bool { return p.inProcess }
 
 func (pr *process) start(p *Platform) {
 	if !p.removed {
+		pr.keepInitialStates(p)
 		p.inProcess = true
 		pr.script.Start(&p.frame)
 		p.withdrawUndecided(nil)
@@ -122,6 +120,9 @@ func (pr *process) begin(p *Platform, w *processWait) script.Outcome {
 		over = pr.firstOver(p, w)
 	}
 	if over >= 0 {
+		if c := &w.causes[over]; c.tray.hasAny(p) && !c.own.hasEnded(p) {
+			c.tray.take(p)
+		}
 		if outcome := pr.conclude(p, w, over, false); outcome != script.Pending {
 			return outcome
 		}
@@ -134,6 +135,9 @@ func (pr *process) begin(p *Platform, w *processWait) script.Outcome {
 	state.Wait = int32(w.Number)
 	state.countWait(p, w)
 	w.keepLocals(p)
+	if w.events != nil && w.oldestKept(p) >= 0 {
+		pr.lookLater(p)
+	}
 	if at := p.Now().Add(length); at != sim.Never {
 		state.Timer = pr.timerOf(w).ScheduleAt(p.context, at, sim.None{})
 	}

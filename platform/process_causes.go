@@ -18,8 +18,8 @@ type cause struct {
 	slot *Slot
 	// own is nil unless the process follows the command, or the commands that the event announces.
 	own *ownCommand
-	// toldBit is the event's bit in process.told, or 0.
-	toldBit uint64
+	// tray is nil unless the process keeps the event.
+	tray *tray
 	// reads holds the names in the condition.
 	reads []string
 	// mayGoOn is set if the next wait of the process may be for the same command.
@@ -35,34 +35,49 @@ func (c *cause) announcer() *signal {
 	return c.event
 }
 
-// firstOver returns the index of a cause that is over as the wait begins, or -1. A command that has
-// ended takes precedence, since its end came earlier.
+// part returns the part of a cause that is a command, or the event of the process's own command.
+func (c *cause) part() *Slot {
+	if c.own != nil {
+		return c.own.slot
+	}
+	return c.slot
+}
+
+// firstOver returns the index of a cause that is over as the wait begins, or -1. A command of the
+// process that has ended takes precedence, since its end came earlier.
 func (pr *process) firstOver(p *Platform, w *processWait) int {
+	if w.events == nil {
+		return w.firstTrueCondition(p)
+	}
 	for _, i := range w.events {
 		c := &w.causes[i]
 		w.failIfWithdrawn(p, c)
 		if c.own.hasEnded(p) {
-			return i
+			return w.causeOfEnd(p, i)
 		}
 	}
 	first := w.firstTrueCondition(p)
+	kept := w.oldestKept(p)
 	for _, i := range w.events {
-		if (first < 0 || i < first) && pr.findsLasting(p, w, i) {
+		isOver := w.findsState(p, i) || (i == kept && w.causes[i].event.keeping == keepsAll)
+		if isOver && (first < 0 || i < first) {
 			return i
 		}
 	}
 	return first
 }
 
-// findsLasting reports whether the event of a cause has come before the wait, and still lasts. As
-// the first cause it counts only once, so that a loop can wait for each occurrence. As a later one
-// it interrupts every wait.
-func (pr *process) findsLasting(p *Platform, w *processWait, i int) bool {
-	c := &w.causes[i]
-	if c.event.lasts == nil || (i == 0 && pr.told.Of(p).Bits&c.toldBit != 0) {
-		return false
+// causeOfEnd is for the cause i, whose command has ended. It returns i, or an earlier cause that
+// names the failure, as hand.refused does in wait(hand.refused, hand.got).
+func (w *processWait) causeOfEnd(p *Platform, i int) int {
+	own := w.causes[i].own
+	for earlier, c := range w.causes[:i] {
+		isFailure := c.tray.hasAny(p) && c.tray.part == own.slot && c.event.ends == endsInFailure
+		if isFailure && own.stage(p) != commandSucceeded {
+			return earlier
+		}
 	}
-	return c.event.lasts(p) && !c.event.isAmong(p, p.queue[p.heard+1:])
+	return i
 }
 
 // firstTrueCondition returns the index of the first cause that is a true condition, or -1. The
@@ -90,12 +105,10 @@ func (pr *process) conclude(p *Platform, w *processWait, i int, hasFailed bool) 
 			c.own.record.restore(p)
 		}
 	}
-	if c.toldBit != 0 {
-		pr.told.Of(p).Bits |= c.toldBit
-	}
 	outcome := outcomeOf(i)
 	if hasFailed {
 		outcome = script.Thwarted
+		pr.dropFailures(p, c.part())
 		if w.reliesOn(e) {
 			w.failUntested(p, e)
 		}
@@ -133,10 +146,8 @@ type processListener struct {
 	byWait [][]int
 	// commands holds the ownCommands that the signal can be about.
 	commands []*ownCommand
-	// toldBit is the signal's bit in process.told, or 0.
-	toldBit uint64
-	// countsMissed is set for a message or the end of a command, if no other script listens to it.
-	countsMissed bool
+	// tray is nil unless the process keeps the signal.
+	tray *tray
 }
 
 func (l *processListener) hear(p *Platform) {
@@ -145,36 +156,53 @@ func (l *processListener) hear(p *Platform) {
 	}
 	isOwn := false
 	for _, own := range l.commands {
-		isOwn = own.note(p, l.signal) || isOwn
-	}
-	if l.toldBit != 0 {
-		l.told.Of(p).Bits &^= l.toldBit
-	}
-	state := l.state.Of(p)
-	causes := l.byWait[state.Wait]
-	if causes == nil {
-		l.miss(state, isOwn)
-		return
-	}
-	w := l.waits[state.Wait-1]
-	if l.isWithdrawing(p, w) {
-		l.miss(state, isOwn)
-		l.finishWithdrawal(p, w)
-		return
-	}
-	for _, i := range causes {
-		if ends, hasFailed := l.ends(p, &w.causes[i]); ends {
-			l.end(p, w, i, hasFailed)
-			return
+		isWithdrawn := own.stage(p) == commandWithdrawing
+		if own.note(p, l.signal) && (isWithdrawn || l.signal == own.ending.announced) {
+			isOwn = true
 		}
+	}
+	w := l.current(p)
+	if w == nil {
+		return
+	}
+	causes := l.byWait[w.Number]
+	isWithdrawing := causes != nil && l.isWithdrawing(p, w)
+	if !isWithdrawing && l.endWait(p, w, causes) {
+		return
+	}
+	if l.tray != nil && !isOwn && !l.announcesCommandOf(p, w) {
+		l.keep(p, l.tray)
+	}
+	if isWithdrawing {
+		l.finishWithdrawal(p, w)
 	}
 }
 
-// miss counts a signal that the process is not waiting for, unless it is kept for a later wait.
-func (l *processListener) miss(state *processState, isKept bool) {
-	if l.countsMissed && !isKept {
-		state.Missed++
+// endWait ends the wait if the signal ends one of the given causes, and reports whether it has.
+func (l *processListener) endWait(p *Platform, w *processWait, causes []int) bool {
+	for _, i := range causes {
+		c := &w.causes[i]
+		ends, hasFailed := l.ends(p, c)
+		if !ends {
+			continue
+		}
+		if c.tray.hasAny(p) && !c.own.hasEnded(p) {
+			if c.event.keeping == keepsAll { // older ones come first; see lookLater
+				return false
+			}
+			c.tray.clear(p)
+		}
+		l.end(p, w, i, hasFailed)
+		return true
 	}
+	return false
+}
+
+// announcesCommandOf reports whether the signal tells scripts of the success of a command of the
+// wait, which a signal that only processes hear is about to end.
+func (l *processListener) announcesCommandOf(p *Platform, w *processWait) bool {
+	isAnnounced := func(c cause) bool { return c.ending != nil && c.ending.announced == l.signal }
+	return p.heard >= int(p.signalsBeforeWait[l.index]) && slices.ContainsFunc(w.causes, isAnnounced)
 }
 
 // ends reports whether the signal ends a cause of the current wait.

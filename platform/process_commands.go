@@ -64,6 +64,8 @@ type commandCall struct {
 	isAwaited bool
 	// opens holds the ownCommands that follow the call, and replaces all those of the part.
 	opens, replaces []*ownCommand
+	// clears empties the trays that hold the ends of the part's earlier commands.
+	clears []listener
 }
 
 func (call *commandCall) give(p *Platform, do func(*script.Frame)) {
@@ -72,6 +74,12 @@ func (call *commandCall) give(p *Platform, do func(*script.Frame)) {
 	})
 	for _, own := range call.replaces {
 		own.state.Of(p).Stage = noCommand
+	}
+	for _, l := range call.clears {
+		l.run(p)
+	}
+	if call.clears != nil { // some of those ends may still be queued
+		p.enqueue(call.clears, 0)
 	}
 	for _, own := range call.opens {
 		state := own.state.Of(p)

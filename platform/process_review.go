@@ -6,14 +6,13 @@ import (
 	"strings"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
 
 // This file tells people where processes wait: in the live view, in inspect and in warnings.
 
-// details returns the wait that the process is at, with its locals.
+// details returns the wait that the process is at, with its inbox and its locals.
 func (pr *process) details(p *Platform) sim.DetailGroup {
 	group := sim.DetailGroup{Name: "process"}
 	if len(p.template.processes) > 1 {
@@ -36,6 +35,7 @@ func (pr *process) details(p *Platform) sim.DetailGroup {
 	if state.Timer != (sim.Ref{}) {
 		group.Fields = append(group.Fields, sim.Field{Name: "until", Value: state.Timer.At.String()})
 	}
+	group.Fields = append(group.Fields, pr.inboxDetails(p)...)
 	for _, l := range w.locals {
 		if !l.IsHidden {
 			value := script.Field{Type: l.Type}.Load(func(*script.Frame) unsafe.Pointer { return l.inState(p) })
@@ -74,17 +74,4 @@ func (w *processWait) hasCommands() bool {
 
 func (pr *process) hasCommands() bool {
 	return slices.ContainsFunc(pr.waits, (*processWait).hasCommands)
-}
-
-// warnOfMissed warns if the process has missed events while it was at another wait. names lists the
-// events that it could have missed.
-func (pr *process) warnOfMissed(f *sim.Final, t *template, names []string) {
-	var missed int64
-	t.each(f, func(p *Platform) { missed += pr.state.Of(p).Missed })
-	if missed > 0 {
-		f.Warn(warning.MissedChange, t.name, "%s: the process of %s has lost %d of its events %s, which came "+
-			"while it was waiting for something else: wait for a condition that lasts, as in wait(not saw.loaded), "+
-			"wait(turn.holds) or wait(crew.busy); append messages to a list in a rule, and wait until it has one",
-			pr.node.Where(), t.name, missed, strings.Join(names, " or "))
-	}
 }

@@ -13,15 +13,35 @@ type signal struct {
 	name, doc string
 	layout    *script.Layout
 	standard  bool
-	// endsCommand is set if it tells that a command has succeeded.
-	endsCommand bool
-	// lasts is what Lasts was given, or nil.
-	lasts func(*Platform) bool
+	ends      endKind
+	keeping   keeping
+	// outdatedBy holds what KeepUntil was given, and isTrue is what KeepWhile was given.
+	outdatedBy []*signal
+	isTrue     func(*Platform) bool
 	// tellsFailure, unless nil, reports whether a record tells that the command has failed after all.
 	tellsFailure func(it unsafe.Pointer) bool
 	// listeners is indexed by the number of the template. Its parts come before its rules.
 	listeners [maxTemplates][]listener
 }
+
+// endKind says whether a signal tells of the end of a command.
+type endKind uint8
+
+const (
+	endsNothing endKind = iota
+	endsInSuccess
+	endsInFailure
+)
+
+// keeping says which occurrences of a signal a process keeps for a later wait.
+type keeping uint8
+
+const (
+	keepsNone keeping = iota
+	keepsAll
+	keepsUntil
+	keepsWhile
+)
 
 type listener struct {
 	// rank is the bit of a part's slot, and above all those for a rule.
@@ -68,9 +88,33 @@ func (s Signal[T]) Repeat(p *Platform, it T) {
 	}
 }
 
-// Lasts says that a signal begins a state, such as a breakdown, and that lasts tells whether the
-// platform is in that state. A process that begins to wait for the signal then goes on at once.
-func Lasts(s Signal[sim.None], lasts func(*Platform) bool) { s.s.lasts = lasts }
+// Keep is for a signal that brings news which stay true, as a message does. A process that names the
+// signal keeps each occurrence that comes during another wait, until a wait takes it. The signals of
+// EndsWith are kept in this way. Any other signal ends only the waits that are under way.
+func (s Signal[T]) Keep() { s.s.keeping = keepsAll }
+
+// KeepUntil is like Keep, but a process keeps only the latest occurrence, and drops it at the
+// signal next, as a grant is dropped at the release.
+func (s Signal[T]) KeepUntil[U any](next Signal[U]) {
+	s.s.keeping = keepsUntil
+	s.s.outdatedBy = append(s.s.outdatedBy, next.s)
+}
+
+// KeepWhile is like KeepUntil for a signal that begins a state, such as a breakdown. isTrue tells
+// whether the platform is in that state, which it may be from its start. As a later argument of a
+// wait, the signal interrupts each wait during the state.
+func KeepWhile(s Signal[sim.None], isTrue func(*Platform) bool) {
+	s.s.keeping = keepsWhile
+	s.s.isTrue = isTrue
+}
+
+// markEnd says that the signal ends a command. Such a signal is kept, unless its part says how.
+func (s *signal) markEnd(kind endKind) {
+	s.ends = kind
+	if s.keeping == keepsNone {
+		s.keeping = keepsAll
+	}
+}
 
 // Heard reports whether a part or rule of a template listens. It is for handlers and Slot.Later.
 func (s Signal[T]) Heard(t Template) bool {

@@ -52,8 +52,9 @@ func EndsWith[T any](command *Member, done Signal[T], refusals ...Signal[T]) {
 // prolongs the command, as hold does for a request. The process then gets no record with done.
 func EndsLaterWith[T any](command *Member, argument string, done Signal[T], refusals ...Signal[T]) {
 	e := &ending{argument: argument, done: done.s, announced: done.s}
-	done.s.endsCommand = true
+	done.s.markEnd(endsInSuccess)
 	for _, s := range refusals {
+		s.s.markEnd(endsInFailure)
 		e.refusals = append(e.refusals, s.s)
 	}
 	command.endings = append(command.endings, e)

@@ -112,6 +112,7 @@ func (in *Inbox) add(t *MessageType) {
 	arrived := &signal{}
 	if !t.ofParts {
 		arrived = in.slot.addSignal(t.Name, "this message has arrived", t.layout)
+		arrived.keeping = keepsAll
 	}
 	in.signals = append(in.signals, Signal[Message]{arrived})
 }

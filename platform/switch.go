@@ -73,8 +73,9 @@ func (s *Slot) addSwitches() {
 	Command(s, "fail", "makes it fail", func(p *Platform, _ sim.None) { s.SetFailed(p, true) })
 	Command(s, "repair", "repairs it", func(p *Platform, _ sim.None) { s.SetFailed(p, false) })
 	s.failed = DefineSignal[sim.None](s, "failed", "it has failed")
-	Lasts(s.failed, s.Failed)
+	KeepWhile(s.failed, s.Failed)
 	s.repaired = DefineSignal[sim.None](s, "repaired", "it has been repaired")
+	s.repaired.KeepUntil(s.failed)
 	for _, m := range s.members {
 		m.standard = true
 	}

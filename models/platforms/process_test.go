@@ -148,16 +148,6 @@ func TestAProcessThatCannotGoOnEndsTheRunAtItsLine(t *testing.T) {
 	}
 }
 
-func TestARunWarnsOfMessagesThatAProcessLoses(t *testing.T) {
-	const busy = "while true: wait(link.ping); wait(%d s)"
-	r := workerWith(t, "", fmt.Sprintf(busy, 15)).Run()
-	expectWarningOn(t, r.Final.Warnings(), "has lost", "has lost 2 of its events ping")
-	r = workerWith(t, "", fmt.Sprintf(busy, 5)).Run()
-	expectWarningOn(t, r.Final.Warnings(), "has lost", "")
-	r = workerWith(t, "{on: link.ping, do: n += 1}", fmt.Sprintf(busy, 15)).Run()
-	expectWarningOn(t, r.Final.Warnings(), "has lost", "")
-}
-
 func TestAnUntestedWaitForSeveralCommandsIsRefused(t *testing.T) {
 	workerWith(t, "", "wait(turn.request(), saw.work(1 s))").Refused(
 		"write wait(turn.request()); wait(saw.work(1 s)); for both at once, " +

@@ -1,6 +1,7 @@
 package script
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -37,6 +38,16 @@ type waiting struct {
 	tested *Wait
 	// endlessLoops counts the while loops around the current statement.
 	endlessLoops int
+	// firstInLoops is the number of the first wait in the loops around the current statement, or 0
+	// outside loops.
+	firstInLoops int
+}
+
+// enterLoop returns the function to call once the loop is compiled.
+func (w *waiting) enterLoop() (leave func()) {
+	outer := w.firstInLoops
+	w.firstInLoops = cmp.Or(outer, len(w.waits)+1)
+	return func() { w.firstInLoops = outer }
 }
 
 // Process compiles a script that can wait, or returns nil after a fault. compileWait returns the
@@ -152,6 +163,7 @@ func (u *unit) while(s *syntax.WhileStmt) statement {
 	before := slices.Clip(u.assigned)
 	u.process.endlessLoops++
 	defer func() { u.process.endlessLoops-- }()
+	defer u.process.enterLoop()()
 
 	var test *Expr
 	var afterTest []*local
@@ -186,6 +198,7 @@ func (u *unit) waitingLoop(s *syntax.ForStmt, id *syntax.Ident) statement {
 			"a loop that waits cannot go through a list, which may change meanwhile")
 		return nil
 	}
+	defer u.process.enterLoop()()
 	iterations, _, number, _ := u.loopOver(s.X)
 	u.forgetRecord()
 	before := slices.Clip(u.assigned)

@@ -1,6 +1,7 @@
 package script
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"unsafe"
@@ -25,6 +26,9 @@ type Wait struct {
 	Place
 	// Number counts the waits of a process from 1.
 	Number int
+	// Earliest is the lowest number of a wait that the process can be at from this one on: that of
+	// the first wait in the loops around it, or else its own.
+	Earliest int
 	// Text is the call as it was written.
 	Text string
 	// IsTested is set if the script uses the outcome.
@@ -189,6 +193,7 @@ func (u *unit) wait(call *syntax.CallExpr, isTested bool) statement {
 		IsTested: isTested,
 		call:     call,
 	}
+	w.Earliest = cmp.Or(u.process.firstInLoops, w.Number)
 	u.process.waits = append(u.process.waits, w)
 	for _, l := range u.assigned {
 		if !l.isRecord && !slices.Contains(w.kept, l) {

@@ -82,7 +82,8 @@ func installFailure(slot *platform.Slot, set *failureSettings) {
 		}
 		f.await(p, state.Left)
 	})
-	platform.Lasts(f.down, func(p *platform.Platform) bool { return f.state.Of(p).Down })
+	platform.KeepWhile(f.down, func(p *platform.Platform) bool { return f.state.Of(p).Down })
+	f.up.KeepUntil(f.down)
 	f.followMean("after", set.After, false)
 	f.followMean("repair", set.Repair, true)
 	f.declareNames()

@@ -52,10 +52,10 @@ func installStore(slot *platform.Slot, set *storeSettings) {
 		s.state.Of(p).Bound = sim.Ref{}
 		s.Add(p, 0)
 	})
-	platform.Lasts(s.full, func(p *platform.Platform) bool {
+	platform.KeepWhile(s.full, func(p *platform.Platform) bool {
 		return s.Level(p) == s.state.Of(p).Capacity && s.rate(p) == 0
 	})
-	platform.Lasts(s.emptied, func(p *platform.Platform) bool { return s.Level(p) == 0 && s.rate(p) == 0 })
+	platform.KeepWhile(s.emptied, func(p *platform.Platform) bool { return s.Level(p) == 0 && s.rate(p) == 0 })
 	slot.Provide(s)
 	slot.WarnIfIdle("set consumption or drain on a mover, or \"uses\" on an effector; " +
 		"or add a rule such as \"on: " + slot.Name() + ".empty\"")

@@ -95,6 +95,7 @@ func installDriver(slot *platform.Slot, set *driverSettings) {
 	})
 	d.terrain, _ = platform.Find[platform.Terrain](slot, platform.TerrainRole, "terrain")
 	d.ends = platform.DefineMoveEnds(slot, d.arrived)
+	d.ends.TellsFailure(d.noWay)
 	slot.Provide(d)
 	slot.OnSwitch(func(p *platform.Platform, _ bool) {
 		if p.Aboard() { // a carrier takes it off its road

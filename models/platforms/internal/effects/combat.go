@@ -109,6 +109,7 @@ func installCombat(slot *platform.Slot, set *combatSettings) {
 		"a munition that was aimed at this platform, or is within range, has detonated or missed")
 	c.hit = platform.DefineSignal[detonationNoticed](slot, "hit",
 		"a detonation was an impact on this platform, or was within its radius and no miss")
+	c.hit.Keep()
 	fire := platform.Command(slot, "fire", "announces a shot from the platform's position", c.fire)
 	detonate := platform.Command(slot, "detonate", "announces where and how a shot has ended", c.detonate)
 	report := platform.Command(slot, "report", "reports a shot of another simulator", c.notice)

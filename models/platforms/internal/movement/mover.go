@@ -161,6 +161,7 @@ func installMover(slot *platform.Slot, set *moverSettings) {
 		m.steer(p)
 	})
 	m.ends = platform.DefineMoveEnds(slot, m.arrived)
+	m.ends.TellsFailure(m.lost)
 	slot.Provide(m)
 	m.declareCommands()
 	m.declareAttributes()
