@@ -28,6 +28,8 @@ type processDrawer struct {
 	index int
 	// loops counts the loops so far, each of which has its own variable.
 	loops int
+	// isPassenger is set if the process gives the mover no commands, and awaits the arrivals of others.
+	isPassenger bool
 }
 
 func action(text string, run func(*referenceProcess)) step {
@@ -86,6 +88,9 @@ func (d *processDrawer) statement(depth int, inLoop bool) step {
 	if depth > 0 && d.IntN(4) == 0 {
 		return d.move(depth, inLoop)
 	}
+	if depth > 0 && d.IntN(6) == 0 {
+		return d.message(depth, inLoop)
+	}
 	if depth > 0 && d.IntN(3) == 0 {
 		return d.race(depth, inLoop)
 	}
@@ -134,7 +139,7 @@ func (d *processDrawer) statement(depth int, inLoop bool) step {
 	case 9:
 		other := (d.index + 1 + d.IntN(randomProcesses-1)) % randomProcesses
 		return ifElse(fmt.Sprintf("wait(%s, saw%d.done)", timer, other), func(p *referenceProcess) bool {
-			return !p.wait(awaited{length: length, event: fmt.Sprint("done", other)})
+			return p.receive(length, fmt.Sprint("done", other)).event == ""
 		}, inner(), inner())
 	case 10:
 		release := action(fmt.Sprintf("turn%d.release()", d.index), (*referenceProcess).release)
@@ -191,10 +196,30 @@ func (d *processDrawer) race(depth int, inLoop bool) step {
 	}, inner(), inner())
 }
 
+// message draws a wait for one or two types of message, whose order and contents reach the trace.
+func (d *processDrawer) message(depth int, inLoop bool) step {
+	inner := func() step { return d.block(depth-1, inLoop) }
+	timer, length := d.duration()
+	events := []string{"ping", "pong"}
+	d.Shuffle(2, func(i, k int) { events[i], events[k] = events[k], events[i] })
+	events = events[:1+d.IntN(2)]
+	var taken referenceNews
+	read := action("a = it.n % 5", func(p *referenceProcess) { p.locals["a"] = taken.number % 5 })
+	return ifElse("wait(link."+strings.Join(events, ", link.")+", "+timer+")", func(p *referenceProcess) bool {
+		taken = p.receive(length, events...)
+		return taken.event == events[0]
+	}, inTurn(read, d.note("a"), inner()), inner())
+}
+
 // move gives a command to the one mover that all processes share.
 func (d *processDrawer) move(depth int, inLoop bool) step {
 	inner := func() step { return d.block(depth-1, inLoop) }
 	timer, length := d.duration()
+	if d.isPassenger {
+		return ifElse("wait(move.arrived, "+timer+")", func(p *referenceProcess) bool {
+			return p.wait(awaited{length: length, event: "arrived"})
+		}, inner(), inner())
+	}
 	to := sim.Duration(d.IntN(3_000_000)) * sim.Millisecond
 	call := fmt.Sprintf("move.go(ahead(home, 90 deg, %d * 1e-3 m))", to/sim.Millisecond)
 	switch d.IntN(7) {
@@ -259,7 +284,7 @@ func (d *processDrawer) loop(depth int) step {
 func drawProcesses(r *rand.Rand, lookahead sim.Duration, workers int) (scenario string, processes []step) {
 	var vars, parts, scripts, results string
 	for i := range randomProcesses {
-		d := &processDrawer{Rand: r, index: i}
+		d := &processDrawer{Rand: r, index: i, isPassenger: i == randomProcesses-1 && r.IntN(2) == 0}
 		timer, length := d.duration()
 		// The pause ends at a whole millisecond. Otherwise each trip there and back would double the
 		// rounding error of an arrival.
@@ -281,19 +306,27 @@ func drawProcesses(r *rand.Rand, lookahead sim.Duration, workers int) (scenario 
 end: 101000 s
 lookahead: %d ns
 space: {kind: plane, max: [1000 km, 1000 km]}
+messages: {ping: {n: number}, pong: {n: number}}
 templates:
-  desk: {parts: {till: resource, shelf: {is: buffer, capacity: 1}}}
+  desk:
+    parts: {till: resource, shelf: {is: buffer, capacity: 1}, link: {is: radio, delay: %g s}}
+    rules:
+      - {every: %d ms, do: "link.send(ping(round(now / 1 ms)))"}
+      - {every: %d ms, do: "link.send(pong(round(now / 1 ms)))"}
+      - {on: [link.ping, link.pong], do: pass}
   worker:
     vars: {shared: 0, home: position%s}
     parts:
       move: {is: mover, speed: 1 m/s, drain: 1 L/s}
       tank: {is: store, capacity: %g L}
       lamp: tool
+      link: radio
       wear: {is: failure, after: %g s, repair: %g s, parts: [lamp]}%s
     rules: [{at: 100000 s, do: "pass%s"}]
     process:%s
 platforms: [{template: desk}, {template: worker, count: %d, in: everywhere}]
-`, int64(lookahead), vars, fullTank.Seconds(), uptime.Seconds(), downtime.Seconds(), parts, results, scripts, workers), processes
+`, int64(lookahead), radioDelay.Seconds(), int64(pingPeriod/sim.Millisecond), int64(pongPeriod/sim.Millisecond),
+		vars, fullTank.Seconds(), uptime.Seconds(), downtime.Seconds(), parts, results, scripts, workers), processes
 }
 
 func TestRandomProcessesAgreeWithTheReference(t *testing.T) {

@@ -33,6 +33,11 @@ func (w *referenceWorld) goTo(to sim.Duration) *referenceMove {
 // replaceMove stops the mover if move is nil.
 func (w *referenceWorld) replaceMove(move *referenceMove) {
 	w.travel()
+	w.news = append(w.news, func() {
+		for _, p := range w.processes {
+			p.hasArrival = false
+		}
+	})
 	if old := w.mover.move; old != nil {
 		w.endMove(old, "replaced")
 	}
@@ -70,6 +75,7 @@ func (w *referenceWorld) steer() {
 	switch {
 	case m.move == nil:
 	case m.at == m.move.to:
+		w.news = append(w.news, w.tellArrival)
 		w.endMove(m.move, "")
 		m.move = nil
 	case m.fuel == 0:
@@ -84,6 +90,16 @@ func (w *referenceWorld) steer() {
 				w.steer()
 			}
 		})
+	}
+}
+
+// tellArrival tells the processes that wait for the end of anybody's move.
+func (w *referenceWorld) tellArrival() {
+	for _, p := range w.processes {
+		p.hasArrival = true
+		if p.takeArrival() {
+			p.resume()
+		}
 	}
 }
 

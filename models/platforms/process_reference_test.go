@@ -53,6 +53,10 @@ type referenceProcess struct {
 	loan  *referenceRequest
 	// toldOf is the last breakdown that has ended one of its waits.
 	toldOf int
+	// inbox holds the messages and the ends of work that no wait has taken, oldest first.
+	inbox []referenceNews
+	// hasArrival is set if the mover has arrived during another wait, and has had no command since.
+	hasArrival bool
 	// awaits is nil unless it waits, and hasTimedOut tells how the last wait ended.
 	awaits      *awaited
 	hasTimedOut bool
@@ -66,6 +70,13 @@ type awaited struct {
 	holds  func() bool
 	event  string
 	move   *referenceMove
+	// news holds the events of the inbox that end the wait.
+	news []string
+}
+
+type referenceNews struct {
+	event  string
+	number int
 }
 
 // runIsOver unwinds the coroutines at the end.
@@ -74,6 +85,8 @@ type runIsOver struct{}
 func referenceTraces(steps []step, lookahead sim.Duration, end sim.Time) (traces []int, hasTie bool) {
 	w := &referenceWorld{lookahead: lookahead, mover: referenceMover{fuel: fullTank}, due: map[sim.Time]int{}}
 	w.after(uptime, w.breakDown)
+	w.sendEvery(pingPeriod, "ping")
+	w.sendEvery(pongPeriod, "pong")
 	for i, s := range steps {
 		p := &referenceProcess{referenceWorld: w, index: i, locals: map[string]int{}}
 		var stop func()
@@ -122,6 +135,9 @@ func (w *referenceWorld) settle() {
 		}
 		i := slices.IndexFunc(w.processes, isDue)
 		if i < 0 {
+			i = slices.IndexFunc(w.processes, (*referenceProcess).takeArrival)
+		}
+		if i < 0 {
 			return
 		}
 		w.processes[i].resume()
@@ -134,6 +150,47 @@ func (w *referenceWorld) raise(event string) {
 			p.resume()
 		}
 	}
+}
+
+const pingPeriod, pongPeriod, radioDelay = 7_000_003 * sim.Millisecond, 9_000_011 * sim.Millisecond, 20 * sim.Second
+
+func (w *referenceWorld) sendEvery(period sim.Duration, event string) {
+	w.after(period, func() {
+		news := referenceNews{event, int(w.now / sim.Time(sim.Millisecond))}
+		w.after(radioDelay, func() {
+			for _, p := range w.processes {
+				p.deliver(news)
+			}
+		})
+		w.sendEvery(period, event)
+	})
+}
+
+func (p *referenceProcess) deliver(news referenceNews) {
+	p.inbox = append(p.inbox, news)
+	if p.awaits != nil && slices.Contains(p.awaits.news, news.event) {
+		p.resume()
+	}
+}
+
+// receive takes the oldest of some events from the inbox. The event is "" if none comes in time.
+func (p *referenceProcess) receive(limit sim.Duration, events ...string) referenceNews {
+	isWanted := func(n referenceNews) bool { return slices.Contains(events, n.event) }
+	if !slices.ContainsFunc(p.inbox, isWanted) && !p.wait(awaited{length: limit, news: events}) {
+		return referenceNews{}
+	}
+	i := slices.IndexFunc(p.inbox, isWanted)
+	news := p.inbox[i]
+	p.inbox = slices.Delete(p.inbox, i, i+1)
+	return news
+}
+
+func (p *referenceProcess) takeArrival() bool {
+	if !p.hasArrival || p.awaits == nil || p.awaits.event != "arrived" {
+		return false
+	}
+	p.hasArrival = false
+	return true
 }
 
 func (p *referenceProcess) named(event string) string { return fmt.Sprint(event, p.index) }
@@ -164,8 +221,15 @@ func (p *referenceProcess) work(takes sim.Duration) {
 	p.piece++
 	piece := p.piece
 	p.after(takes, func() {
-		if p.piece == piece {
-			p.raise(p.named("done"))
+		if p.piece != piece {
+			return
+		}
+		for _, other := range p.processes {
+			if other != p {
+				other.deliver(referenceNews{event: p.named("done")})
+			} else if p.awaits != nil && p.awaits.event == p.named("done") {
+				p.resume()
+			}
 		}
 	})
 }
