@@ -22,6 +22,9 @@ type Description struct {
 	Names  map[string]sim.EntityID `json:"names"`
 	// Start is the date at time 0 as in RFC 3339, or empty.
 	Start string `json:"start,omitempty"`
+	// Offsets is empty unless the clocks change during the run. Each line then has an instant as in
+	// RFC 3339, and the seconds east of UTC from that instant on.
+	Offsets string `json:"offsets,omitempty"`
 	// Kinds is indexed by the number of the kind. The kinds of the agents of swarms come last.
 	Kinds  []Kind           `json:"kinds"`
 	Tables []Table          `json:"tables"`
@@ -77,7 +80,8 @@ type Column struct {
 
 // Describe returns the description of a program.
 func Describe(p *sim.Program) *Description {
-	d := &Description{Model: p.Model.Name, Title: p.Title, Start: p.Start, End: p.End, Inputs: p.Inputs, Names: p.Names, Agents: p.Agents}
+	d := &Description{Model: p.Model.Name, Title: p.Title, Start: p.Start, Offsets: p.Offsets,
+		End: p.End, Inputs: p.Inputs, Names: p.Names, Agents: p.Agents}
 	d.Space = map[sim.SpaceKind]string{sim.Plane: "plane", sim.Torus: "torus", sim.Earth: "earth"}[p.Space.Kind]
 	d.LeastKey = leastKey(p)
 	if p.Placed != nil {

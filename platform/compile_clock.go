@@ -1,10 +1,8 @@
 package platform
 
 import (
-	"time"
-
+	"github.com/simnode/simnode/internal/reading/wallclock"
 	"github.com/simnode/simnode/internal/rules/script"
-	"github.com/simnode/simnode/sim"
 )
 
 const weekdayName = "weekday"
@@ -22,17 +20,19 @@ func clockAttributes() []attribute {
 	}
 }
 
-// clock returns the clock of the scenario. Without a start, the run begins at midnight.
-func (c *compiler) clock() script.Clock {
+// wallClock returns the clock of the scenario. Without a start, the run begins at midnight.
+func (c *compiler) wallClock() wallclock.Clock {
 	start, given := c.doc.Start()
 	if !given {
-		return script.Clock{}
+		return wallclock.Clock{}
 	}
-	year, month, day := start.Date()
-	return script.Clock{
-		StartOfDay: sim.Duration(start.Sub(time.Date(year, month, day, 0, 0, 0, 0, start.Location()))),
-		FirstDay:   int(start.Weekday()+7-time.Monday) % 7,
-	}
+	return wallclock.At(start)
+}
+
+// clock is wallClock for something that recurs with the time of day.
+func (c *compiler) clock() script.Clock {
+	c.doc.UsesTimeOfDay()
+	return script.Clock{Clock: c.wallClock()}
 }
 
 // lacksWeekday reports whether a name would be the weekday if the scenario had a start.

@@ -106,7 +106,7 @@ func (l *lookup) read() {
 		return
 	}
 	if l.daily {
-		l.Shift = c.clock().StartOfDay.Seconds()
+		l.Shift = c.clock().StartOfDay().Seconds()
 	}
 	if l.daily && l.Key == textType() {
 		l.readRota()

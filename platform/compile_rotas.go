@@ -131,11 +131,11 @@ func joinKey(cells []string) string {
 
 // readDatedKeys turns names such as "2025-03-03 6 AM" into the times since the start.
 func (l *lookup) readDatedKeys() {
-	start, hasStart := l.compiler.doc.Start()
+	_, hasStart := l.compiler.doc.Start()
 	for i, row := range l.Rows {
 		date, clock, _ := strings.Cut(row.Name, " ")
 		e, problem := timetable.Parse(clock)
-		at, isDate := timetable.Calendar{Start: start}.OnDate(date, e.From)
+		at, isDate := timetable.Calendar{Clock: l.compiler.wallClock()}.OnDate(date, e.From)
 		switch {
 		case quantity.LooksLikeDate(date) && !hasStart:
 			l.placeOf(i).Errorf(`set one, as in "start: `+date+`"`, "dates need a start date")
@@ -160,7 +160,7 @@ func (l *lookup) readRota() {
 		return
 	}
 	period := sim.FromSeconds(l.Period)
-	toMonday := sim.Duration(7-l.compiler.clock().FirstDay) * sim.Day
+	toMonday := sim.Duration(7-l.compiler.wallClock().FirstDay()) * sim.Day
 	stretches := timetable.Stretches(entries, period)
 	var steps []script.Row
 	var gaps []string

@@ -67,7 +67,7 @@ func (b *binder) bindKey(section *node, path, key string, f *field, to any) bool
 // warnOfReading warns if a valid value could also have been interpreted in another way.
 func (b *binder) warnOfReading(f *field, path string, n *node) {
 	if assumed := b.calendar.assumption(f, n.Text); assumed != nil {
-		b.warn(f.assumptionCode(n.Text), n.At, path, assumed)
+		b.warn(f.assumptionCode(n.Text, assumed), n.At, path, assumed)
 	}
 }
 

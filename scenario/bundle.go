@@ -124,6 +124,9 @@ func packRead(path string, o Options, read func(*scenarioFile) error) ([]byte, e
 		if files.origin, err = contentsOf(o.Continues); err != nil {
 			return nil, bundleProblem(err)
 		}
+		if err := files.continueZone(o.Continues); err != nil {
+			return nil, bundleProblem(err)
+		}
 	}
 	if err := read(&scenarioFile{f.path, f.text, files}); err != nil {
 		return nil, err

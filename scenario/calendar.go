@@ -1,21 +1,31 @@
 package scenario
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/reading/wallclock"
 	"github.com/simnode/simnode/sim"
 )
 
-// parseDate parses a date with an optional time. A date without a UTC offset takes that of the
-// scenario's start, or else UTC, so that the machine's time zone cannot affect results.
+// parseDate parses a date with an optional time. A date without a UTC offset is in the zone of the
+// scenario's start, or else in UTC, so that the machine's time zone cannot affect results.
 func (c *calendar) parseDate(text string) (time.Time, bool) {
-	offset := "+0000"
-	if c.given && c.start.Location() != time.UTC {
-		offset = c.start.Format("-0700")
-	}
-	date, _, ok := quantity.ParseDate(text, offset)
+	date, _, ok := wallclock.ParseDate(text, c.clock.Start().Location())
 	return date, ok
+}
+
+// dateDoubt returns a fault if text is a date that the clocks skip or repeat after the start.
+func (c *calendar) dateDoubt(text string) *fault {
+	if !c.clock.Changes() {
+		return nil
+	}
+	date, doubt, _ := wallclock.ParseDate(text, c.start.Location())
+	if c.start.Sub(date) > 2*time.Hour {
+		return nil
+	}
+	return doubt
 }
 
 func formatDate(t time.Time) string {
@@ -40,6 +50,29 @@ type calendar struct {
 	given bool
 	// zoned is set if the given start names its time zone.
 	zoned bool
+	// clock is that of the given start, or else the zero value.
+	clock wallclock.Clock
+	// zoneHash is the hash of the offsets of a zone that the start gives by name, or "".
+	zoneHash string
+	// keepsLengths is set for a stored run in which 14:00 has meant 14 h after the start.
+	keepsLengths bool
+	// watchesOffsets is set if tables are searched for changes of the clocks.
+	watchesOffsets bool
+}
+
+// calendarAt returns the calendar of a given start.
+func calendarAt(start time.Time) calendar {
+	return calendar{start: start, known: true, given: true, clock: wallclock.At(start)}
+}
+
+func (c *calendar) isUTC() bool { return offsetOf(c.start) == 0 && !c.clock.Changes() }
+
+// key covers all that affects how a table is read.
+func (c *calendar) key() string {
+	if !c.known {
+		return ""
+	}
+	return fmt.Sprintln(c.startText(), c.given, c.zoned, c.zoneHash, c.keepsLengths, c.watchesOffsets)
 }
 
 // forgetAssumed discards a start that was assumed from a table. It is called before the tables are
@@ -59,19 +92,6 @@ func (c *calendar) since(date time.Time, text string) (sim.Duration, *fault) {
 	return d, nil
 }
 
-func (b *binder) readStart() {
-	e := b.root.Get("start")
-	if e == nil {
-		return
-	}
-	text, ok := b.text(e, "start")
-	start, zoned, valid := quantity.ParseDate(text, "+0000")
-	if ok && !valid {
-		b.add(e.Value.At, "start", faultf(quantity.DateHelp, "%s is not a date", quote(text)))
-	}
-	b.calendar = calendar{start: start, known: valid, given: valid, zoned: valid && zoned}
-}
-
 // parseEnd reads the end as a duration, a time of day or a date.
 func (c *calendar) parseEnd(text string) (sim.Duration, *fault) {
 	date, ok := c.parseDate(text)
@@ -81,6 +101,8 @@ func (c *calendar) parseEnd(text string) (sim.Duration, *fault) {
 	case !c.given:
 		return 0, faultf("add start with the date at time 0, or specify a duration such as \"1 d\"",
 			"%s is a date, but the scenario has no start", quote(text))
+	case c.dateDoubt(text) != nil:
+		return 0, c.dateDoubt(text)
 	}
 	return c.since(date, text)
 }

@@ -26,6 +26,8 @@ type defaults struct {
 	Setup *setupDefaults `json:"setup,omitempty"`
 	// OwnFiles lists the files of a built-in scenario that its user has replaced.
 	OwnFiles []string `json:"own_files,omitempty"`
+	// WallClock is set unless a release up to 1.4 has started the run; see isFromBeforeWallClock.
+	WallClock bool `json:"wall_clock,omitempty"`
 }
 
 // declaration describes a parameter or a column.
@@ -113,6 +115,7 @@ func (l *loader) noteDefaults() {
 		d.Fields[path] = declared
 	}
 	d.Setup = l.chosen
+	d.WallClock = !l.isFromBeforeWallClock()
 	d.OwnFiles = ownFiles(l.file, l.data, packing.kept)
 	// Another release may have packed the scenario, with its own built-in files.
 	if packed, ok := packing.source.(packedScenario); ok {

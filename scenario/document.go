@@ -61,8 +61,10 @@ type Document struct {
 	reported map[Problem]bool
 	repeats  int
 	calendar calendar
-	notes    []string
-	formats  []string
+	// usesTimeOfDay is set by UsesTimeOfDay.
+	usesTimeOfDay bool
+	notes         []string
+	formats       []string
 	// listResults is what ListResults was given, or nil.
 	listResults func() []string
 	// inputs holds the hash of every file that was read, and of every text given to DependsOn.

@@ -210,8 +210,9 @@ type Table struct {
 // and may have these:
 //
 //	any_unit:"yes"   the heading may give any unit; the caller converts by Table.Unit
-//	clock:"yes"      7:00 is a time of day, like 7:00 am
-//	clock_help:"..." how to get that reading, for the message that 7:00 counts from the start
+//	clock:"yes"      7:00 is a time of day, like 7:00 am, also if it is earlier than the start
+//	clock:"no"       7:00 is seven hours after the start
+//	clock_help:"..." how to choose between the two, for the refusal of 7:00 without that tag
 //	id_before:"a,b"  the column is an ID: of its headings, only a and b yield to another silently
 //	declared:"yes"   the scenario has stated the tag unit, so numbers need none
 //	likely:"kW"      the unit to propose for numbers without one

@@ -147,18 +147,19 @@ func (v Node) Quantity(unit string) (float64, bool) {
 }
 
 // Time returns a single value as a point in time, if it is a duration, a time of day or a date. It
-// reports only a date that cannot be used, and warns of a second reading.
+// reports only a date that cannot be used, and refuses a time that has two meanings.
 func (v Node) Time() (sim.Time, bool) {
 	if !v.IsText() {
 		return 0, false
 	}
 	v.doc.mu.Lock()
 	calendar := v.doc.calendar
+	calendar.keepsLengths = false // A model's corrections say what becomes of its stored runs.
 	d, fault := calendar.parseEnd(v.node.Text)
 	doubt := calendar.assumption(endField(), v.node.Text)
 	v.doc.mu.Unlock()
 	if fault == nil && doubt != nil {
-		v.doc.warn(warning.AssumedTime, v.place(), v.path, doubt)
+		v.doc.warn(endField().assumptionCode(v.node.Text, doubt), v.place(), v.path, doubt)
 	}
 	if fault != nil && quantity.LooksLikeDate(v.node.Text) {
 		v.doc.report(v.place(), v.path, fault)

@@ -10,6 +10,10 @@ func (d *Document) Start() (time.Time, bool) {
 	return d.calendar.start, d.calendar.given
 }
 
+// UsesTimeOfDay declares that the run depends on the times of day of its start. A table is then
+// refused if its dates show a change of the clocks that the start does not follow.
+func (d *Document) UsesTimeOfDay() { d.update(func() { d.usesTimeOfDay = true }) }
+
 // Paired reports whether the scenario is read for a sweep in which runs share their seeds: with
 // common random numbers at several points, or in antithetic pairs. It serves warnings, and must not
 // affect the run.

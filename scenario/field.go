@@ -73,9 +73,8 @@ type field struct {
 	// step is the time between the rows of a table whose rows are consecutive time steps.
 	step sim.Duration
 	// time is pointInTime, timeOfDay, timeStamp or empty.
-	time string
-	// onClock is set for a column in which 7:00 is a time of day, like 7:00 am.
-	onClock bool
+	time  string
+	clock clockTag
 	// isBearing is set for a column of degrees from north.
 	isBearing bool
 	// needs holds conditions that must all hold for the model to use the field.
@@ -173,7 +172,7 @@ func newField(sf reflect.StructField, nameTag string) (*field, error) {
 		return nil, err
 	}
 	f.innermost().setNotation()
-	f.onClock = sf.Tag.Get("clock") == "yes"
+	f.clock = clockTag(sf.Tag.Get("clock"))
 	f.isBearing = f.measure.Name == "deg" && hasWord(f.name, "heading", "bearing", "course")
 	return f, f.setStep()
 }

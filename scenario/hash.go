@@ -27,6 +27,9 @@ func (l *loader) hashInputs(end sim.Time, space sim.Space) *hasher {
 		h.text(warmUpKey)
 		h.number(uint64(l.warmUp))
 	}
+	if offsets := l.calendar.clock.OffsetsUntil(end); offsets != "" {
+		h.text(offsets)
+	}
 	h.value(reflect.ValueOf(space))
 	for _, f := range l.fields {
 		if isUnusedAddition(f.tag, l.valueOf(f)) || l.isIdleAddition(f) {

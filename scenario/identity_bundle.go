@@ -96,6 +96,7 @@ func (u *bundleSource) follow(run *bundleSource) (changed bool) {
 	u.index = &index
 	u.tolerant = run.tolerant
 	u.followWorkbooks(run)
+	u.followZone(run)
 	return u.followExample(run)
 }
 

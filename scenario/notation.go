@@ -79,9 +79,9 @@ func (b *binder) checkPercentSign(path string, v *node) {
 	}
 }
 
-// assumptionCode returns the code of the warning that calendar.assumption gives for a text.
-func (f *field) assumptionCode(text string) string {
-	if f.measure.LostPercentSign(text) != nil {
+// assumptionCode returns the code of the warning that calendar.assumption has given for a text.
+func (f *field) assumptionCode(text string, assumed *fault) string {
+	if assumed.Refuses || f.measure.LostPercentSign(text) != nil {
 		return warning.Refused
 	}
 	if f.measure.Dimension == quantity.Duration {

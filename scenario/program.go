@@ -45,6 +45,7 @@ func (l *loader) hashProgram() [32]byte {
 func (l *loader) checkedReading(seed uint64, antithetic bool) *sim.Program {
 	defer l.markForMigration()
 	program, err := l.newMigratedProgram(seed, antithetic)
+	defer l.reviewClockChanges(program)
 	if l.hasSections && l.document.analysis != nil {
 		l.document.analysis.Program = program
 	}
@@ -59,6 +60,7 @@ func (l *loader) checkedReading(seed uint64, antithetic bool) *sim.Program {
 	program.Rules = l.options.Rules.OrLatest()
 	program.WarmUp = max(program.WarmUp, l.warmUp)
 	program.Start = l.calendar.startText()
+	program.Offsets = l.calendar.clock.OffsetsUntil(program.End)
 	program.TraceDetails = l.record.traceDetails
 	program.Profile = l.isProfiled()
 	l.checkProgram(program)

@@ -46,7 +46,7 @@ func Schema(models []sim.Model) ([]byte, error) {
 			"model":   object{"enum": names, "description": "The model to run."},
 			"title":   object{"type": scalarTypes(), "description": "A title for reports."},
 			"seed":    object{"type": "integer", "minimum": 0, "maximum": uint64(math.MaxUint64), "default": 1, "description": "The random seed."},
-			"start":   withDoc(dateSchema(), "The date at time 0, to which dates in tables and in end are relative."),
+			"start":   startSchema(),
 			"end":     withDoc(object{"anyOf": []any{durationSchema(), dateSchema()}}, "End time of the run (exclusive), such as \"1 d\". Optional if the model sets an end."),
 			warmUpKey: warmUpSchema(),
 			"space":   spaceSchema(),
@@ -300,6 +300,12 @@ func durationSchema() object {
 
 func dateSchema() object {
 	return object{"type": "string", "pattern": quantity.DatePattern, "examples": []string{"2024-01-31", "2024-01-31 06:00"}}
+}
+
+func startSchema() object {
+	inZone := object{"type": "string", "pattern": `^\d{4}.*` + zonePattern, "examples": []string{"2024-01-31 06:00 Europe/Berlin"}}
+	return withDoc(object{"anyOf": []any{dateSchema(), inZone}},
+		"The date at time 0, with an offset or a time zone. Other dates and times of day are read by its clock.")
 }
 
 func lengthsSchema(doc string) object {

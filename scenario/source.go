@@ -90,6 +90,8 @@ type keepingSource struct {
 	corrections []string
 	// origin is the index of Options.Continues, or nil.
 	origin *contents
+	// originZone is the result of zoneFiles for Options.Continues.
+	originZone map[string]string
 	// originTables has the large tables of origin. It may be nil.
 	originTables TableStore
 	// defaults becomes contents.Defaults.

@@ -37,13 +37,8 @@ func (r *tableRequest) key() tableKey {
 	if hash == "" {
 		hash = stored.Hash(r.data)
 	}
-	c := r.calendar
-	_, offset := c.start.Zone()
-	text := fmt.Sprintln(hash, r.field.name, r.field.step, r.spellings == nil, offset)
+	text := fmt.Sprintln(hash, r.field.name, r.field.step, r.spellings == nil, r.calendar.key())
 	text += fmt.Sprintln(r.mapping.text(), sheetOf(r.shown), r.isSpared)
-	if c.known {
-		text += fmt.Sprintln(c.start, c.given, c.zoned)
-	}
 	for _, column := range r.field.columns { // A stored run keeps its own defaults.
 		text += fmt.Sprintf("%q %t %t\n", column.defaultText, column.hasDefault, column.optional)
 	}

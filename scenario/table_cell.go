@@ -159,6 +159,8 @@ func (t *tableReader) value(c *column, text string) (v reflect.Value, _ *fault) 
 		return v, faultf("export the times with all their digits", "%s looks like a Unix time that has been rounded", quote(text))
 	case given && c.dated:
 		return t.date(c, text)
+	case given && c.numeric() && c.isLength(text):
+		return t.number(c, text)
 	case given && c.numeric():
 		return t.number(c, t.calendar.elapsed(c.field, text))
 	case given:

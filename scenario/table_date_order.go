@@ -101,8 +101,8 @@ func (e *orderEvidence) add(at cell) bool {
 			first.Text = strings.Clone(at.Text)
 		}
 	}
-	byDay, _, fitsDay := quantity.ParseDate(quantity.DayFirst.YearFirst(at.Text), "+0000")
-	byMonth, _, fitsMonth := quantity.ParseDate(quantity.MonthFirst.YearFirst(at.Text), "+0000")
+	byDay, _, fitsDay := quantity.ParseDate(quantity.DayFirst.YearFirst(at.Text))
+	byMonth, _, fitsMonth := quantity.ParseDate(quantity.MonthFirst.YearFirst(at.Text))
 	switch {
 	case !fitsDay && !fitsMonth:
 		return false

@@ -103,7 +103,7 @@ func namesHalfOf(heading, other string) bool {
 }
 
 func isTimeOfDay(text string) bool {
-	_, _, ok := quantity.ParseDate("2000-01-01 "+text, "+0000")
+	_, _, ok := quantity.ParseDate("2000-01-01 " + text)
 	return ok && text != ""
 }
 

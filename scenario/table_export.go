@@ -105,8 +105,7 @@ func (t *tableReader) applyExport(c *column, found []int) {
 	wasUTC := c.utc
 	// A variable of another dimension, such as a plain number of knots, gets the bare numbers.
 	if c.numeric() && c.unit == "" && c.takeUnit(declaredFor(e.units, t.header.cells[c.at])) {
-		_, offset := t.calendar.start.Zone()
-		c.exported.movesDates = c.utc != wasUTC && offset != 0
+		c.exported.movesDates = c.utc != wasUTC && !t.calendar.isUTC()
 		t.exportMatters = t.exportMatters || c.converts()
 	}
 }

@@ -163,8 +163,7 @@ func (t *tableReader) gainsFromBlocks() bool {
 // parsedName returns a file name derived from everything that affects the result of reading the
 // table.
 func (t *tableReader) parsedName(sum [32]byte) string {
-	c := t.calendar
-	key := fmt.Appendln(sum[:], t.file, t.path, t.recorded, c.start, c.known, c.given, c.zoned)
+	key := fmt.Appendln(sum[:], t.file, t.path, t.recorded, t.calendar.key())
 	key = append(key, t.mapping.text()...)
 	for f := range t.field.typ.Elem().Fields() {
 		key = fmt.Appendln(key, f.Name, f.Type, f.Tag)

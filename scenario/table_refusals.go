@@ -50,17 +50,19 @@ func isSerialDate(text string) bool {
 	return err == nil && days >= 30_000 && days < 60_000
 }
 
-// assumedCellCode returns the code for what was assumed about the cells of a column. A duration
-// such as 1:30 has two meanings, and so has 8:00 in a run that does not start at midnight.
-func (t *tableReader) assumedCellCode(c *column) string {
+// warnOfAssumedCells reports what was assumed about the cells of a column. It refuses a duration
+// such as 1:30, which has two meanings.
+func (t *tableReader) warnOfAssumedCells(c *column) {
 	text := strings.TrimSpace(c.assumed.first.Text)
-	_, isHalfDay, isClock := quantity.ReadClock(text)
-	isDuration := c.measure.Dimension == quantity.Duration && !c.mayMeanClock() && c.time == "" && !c.onClock
-	mayBeClock := isClock && !isHalfDay && !c.onClock && t.calendar.startOfDay() > 0 && c.mayMeanClock()
-	if mayBeClock || (isDuration && quantity.IsShortClock(text)) {
-		return warning.Refused
+	assumed := t.assumption(c, text)
+	code := c.assumptionCode(text, assumed)
+	if assumed.Refuses {
+		assumed.Help += "; " + cmp.Or(c.tag.Get("clock_help"), "under a heading with the unit (s), all times count from the start")
 	}
-	return c.assumptionCode(text)
+	if c.measure.Dimension == quantity.Duration && c.time == "" && quantity.IsShortClock(text) {
+		code = warning.Refused
+	}
+	t.warnOf(code, c.assumed, c.name, assumed)
 }
 
 // refuseLostNumbers refuses each unused column of numbers that could be a column which the table

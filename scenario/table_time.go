@@ -49,10 +49,15 @@ func (t *tableReader) findDates() {
 // is returned.
 func (t *tableReader) earliestDate(c *column) (earliest time.Time, found bool) {
 	lead := 0
+	var offsets offsetWatch
+	watchesOffsets := t.calendar.watchesOffsets && c.isPointInTime()
 	for row := range t.rows {
 		text := c.order.YearFirst(strings.TrimSpace(c.in(row).Text))
 		if c.isMissing(text) {
 			continue
+		}
+		if watchesOffsets {
+			offsets.note(c.in(row), text)
 		}
 		if found && t.calendar.given && quantity.LooksLikeDate(text) {
 			lead++
@@ -70,6 +75,7 @@ func (t *tableReader) earliestDate(c *column) (earliest time.Time, found bool) {
 			earliest, found = date, true
 		}
 	}
+	t.noteClockChange(c, &offsets)
 	return earliest, found && lead >= 0
 }
 
@@ -95,6 +101,9 @@ func (t *tableReader) date(c *column, text string) (reflect.Value, *fault) {
 	if !ok {
 		return reflect.Value{}, faultf(quantity.DateHelp, "%s is not a date", quote(text))
 	}
+	if doubt := t.calendar.dateDoubt(c.order.YearFirst(text)); doubt != nil && !c.utc {
+		return reflect.Value{}, doubt
+	}
 	if c.time == timeStamp && c.kind == durationField {
 		return reflect.ValueOf(sim.Duration(date.Sub(t.calendar.start))), nil
 	}
@@ -106,6 +115,16 @@ func (t *tableReader) date(c *column, text string) (reflect.Value, *fault) {
 		return reflect.ValueOf(d), nil // parse would take longer than the rest of the row.
 	}
 	return c.parse(d.String(), true)
+}
+
+// isLength reports whether the heading makes a point in time such as 8:00:00 count from the start.
+// The unit h does not, since people write it above times of day too.
+func (c *column) isLength(text string) bool {
+	if !c.isPointInTime() || c.clock == alwaysTimeOfDay || (c.clockUnit != "min" && c.unit != "s") {
+		return false
+	}
+	_, half, isClock := quantity.ReadClock(text)
+	return isClock && !half
 }
 
 // isNearLimit reports whether a duration is out of range, or so near that rounding may decide.

@@ -69,7 +69,7 @@ func (t *tableReader) warnOfTable() {
 			t.refuseBare(c)
 		}
 		if c.assumed.count > 0 {
-			t.warnOf(t.assumedCellCode(c), c.assumed, c.name, t.assumption(c, c.assumed.first.Text))
+			t.warnOfAssumedCells(c)
 		}
 		t.warnOfThousands(c)
 		t.warnOfPresence(c)
@@ -197,7 +197,7 @@ func (c *column) countsPercents() bool {
 
 // assumption returns what was assumed to read a cell, unless the heading settles it.
 func (t *tableReader) assumption(c *column, text string) *fault {
-	if _, offset := t.calendar.start.Zone(); c.utc && offset != 0 && !c.dated && strings.Contains(text, ":") {
+	if c.utc && !t.calendar.isUTC() && !c.dated && strings.Contains(text, ":") {
 		return faultf("add the date, or specify start in UTC", "%s has no date, and is not read as UTC", quote(text))
 	}
 	if c.dated && c.isPointInTime() && (t.calendar.zoned || !t.calendar.given) {
@@ -206,10 +206,9 @@ func (t *tableReader) assumption(c *column, text string) *fault {
 	if c.unit == "%" || (c.clockUnit == "min" && quantity.IsShortClock(text)) {
 		return nil
 	}
-	if c.clockUnit != "" && quantity.IsShortClock(text) {
-		if t.calendar.startOfDay() == 0 || !c.mayMeanClock() {
-			return nil
-		}
+	mayBeTimeOfDay := t.calendar.startOfDay() > 0 && c.isPointInTime()
+	if c.isLength(text) || (c.clockUnit != "" && quantity.IsShortClock(text) && !mayBeTimeOfDay) {
+		return nil
 	}
 	return t.calendar.assumption(c.field, c.order.YearFirst(text))
 }

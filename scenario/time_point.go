@@ -1,10 +1,10 @@
 package scenario
 
 import (
-	"cmp"
 	"fmt"
 	"reflect"
 	"strings"
+	"time"
 
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/base/wording"
@@ -27,34 +27,41 @@ const (
 
 func (f *field) isPointInTime() bool { return f.time == pointInTime || f.time == timeStamp }
 
+// clockTag is the value of the tag clock, which says what 7:00 means in a column of points in time.
+// Without the tag, it is a time of day, and is refused if that is earlier in the day than the start.
+type clockTag string
+
+const (
+	alwaysTimeOfDay clockTag = "yes"
+	alwaysLength    clockTag = "no"
+)
+
 // startOfDay returns the time of day of the given start.
-func (c *calendar) startOfDay() sim.Duration {
-	if !c.given {
-		return 0
-	}
-	return sim.Duration(c.start.Sub(midnight(c.start)))
-}
+func (c *calendar) startOfDay() sim.Duration { return c.clock.StartOfDay() }
 
 // until returns the time from the start to the next time that the clock shows d.
-func (c *calendar) until(d sim.Duration) sim.Duration {
-	if d -= c.startOfDay(); d < 0 {
-		d += sim.Day
-	}
-	return d
-}
+func (c *calendar) until(d sim.Duration) sim.Duration { return sim.Duration(c.clock.Next(d)) }
 
-// elapsed rewrites a time with am or pm as the time since the start. Other text is unchanged.
+// elapsed rewrites a time of day as the time since the start. Other text is unchanged.
 func (c *calendar) elapsed(f *field, text string) string {
 	if f.measure.Dimension != quantity.Duration || f.time == timeOfDay {
 		return text
 	}
-	if d, half, ok := quantity.ReadClock(text); ok && (half || f.onClock) {
+	d, half, ok := quantity.ReadClock(text)
+	isOnFirstDay := c.takesTimesOfDay(f) && d >= c.startOfDay()
+	if ok && (half || f.clock == alwaysTimeOfDay || isOnFirstDay) {
 		return c.until(d).String()
 	}
 	return text
 }
 
+// takesTimesOfDay reports whether 7:00 in f is a time of day, although it has no am or pm.
+func (c *calendar) takesTimesOfDay(f *field) bool {
+	return c.given && !c.keepsLengths && f.isPointInTime() && f.clock != alwaysLength
+}
+
 // assumption returns a warning if reading a valid value of f required an assumption, or else nil.
+// One with Refuses is for a text that has two meanings.
 func (c *calendar) assumption(f *field, text string) *fault {
 	if f.measure.Dimension != quantity.Duration {
 		return f.measure.Assumption(text)
@@ -66,8 +73,7 @@ func (c *calendar) assumption(f *field, text string) *fault {
 	if !dated {
 		d, half, clock = quantity.ReadClock(text)
 	}
-	half = half || f.onClock
-	_, offset := date.Zone()
+	half = half || f.clock == alwaysTimeOfDay
 	switch start := c.startOfDay(); {
 	case clock && f.time == timeOfDay:
 		return nil
@@ -75,23 +81,27 @@ func (c *calendar) assumption(f *field, text string) *fault {
 		return faultf(`if you mean a duration, write it as one, such as "1 h"`,
 			"%s is a point in time, but the model does not declare one here; it is read as the time since the start",
 			quote(text))
-	case dated && offset != 0 && c.given && !c.zoned:
+	case dated && offsetOf(date) != 0 && c.given && !c.zoned:
 		return faultf("add the offset to start", "%s has an offset, but start has none and is read as UTC", quote(text))
 	case clock && half && d < start:
 		return faultf("specify the date, or an earlier start",
 			"%s is earlier in the day than the start, and is read as that time on the next day", quote(text))
-	case clock && half:
+	case clock && !half && c.takesTimesOfDay(f) && d < start:
+		asClock := time.Time{}.Add(time.Duration(d)).Format("3:04:05 pm")
+		return faultf(fmt.Sprintf("write %q for the first, or %q for the second",
+			strings.Replace(asClock, ":00 ", " ", 1), d.String()),
+			"%s is earlier in the day than the start, so it may be a time of day on the next day, "+
+				"or the time since the start", quote(text)).Refusing()
+	case clock && (half || c.takesTimesOfDay(f) || f.clock == alwaysLength):
 		return nil
-	case clock && start > 0 && (f.mayMeanClock() || d >= start):
-		remedy := cmp.Or(f.tag.Get("clock_help"), "add am or pm, or the date")
-		return faultf(fmt.Sprintf("for a time of day %s; otherwise write %q", remedy, d.String()),
-			"%s is read as %v after the start, not as a time of day", quote(text), d)
+	case clock && start > 0 && f.isPointInTime():
+		return faultf("for a time of day, add am or pm", "%s means %v after the start, as it did when this run began", quote(text), d)
+	case clock && start > 0 && d >= start:
+		return faultf(fmt.Sprintf("write %q if you mean that", d.String()),
+			"%s is read as a duration, since the model does not declare a point in time here", quote(text))
 	}
 	return f.measure.Assumption(text)
 }
-
-// mayMeanClock reports whether a user who writes 7:00 may well mean a time of day.
-func (f *field) mayMeanClock() bool { return f.time == pointInTime || f.tag.Get("clock_help") != "" }
 
 // ignoredStart refuses a start beside a time of day that the model takes from a default instead.
 func (b *binder) ignoredStart() (warnings []placedWarning) {

@@ -12,13 +12,21 @@ import (
 )
 
 // ParseTimestamp reads an ISO date or a Unix time, as a table of tracks does. A date without a UTC
-// offset takes that of start, which may be the zero time.
+// offset is in the zone of start, which may be the zero time.
 func ParseTimestamp(text string, start time.Time) (date time.Time, ok bool) {
-	c := calendar{start: start, given: !start.IsZero()}
+	c := calendarOrNone(start)
 	if date, ok := c.parseDate(text); ok {
 		return date, true
 	}
 	return c.parseStamp(text, "")
+}
+
+// calendarOrNone is calendarAt for a start that may be the zero time.
+func calendarOrNone(start time.Time) calendar {
+	if start.IsZero() {
+		return calendar{}
+	}
+	return calendarAt(start)
 }
 
 var (
@@ -52,9 +60,9 @@ func (c *calendar) parseStamp(text, unit string) (time.Time, bool) {
 
 // ParseInputTime reads a time that is no date as a table of inputs does, in a column whose heading
 // gives unit, if that is not empty. start is the scenario's, or the zero time. assumed is the
-// warning that the table would give, or empty.
+// warning that the table would give, or empty. If the time has two meanings, it is also the error.
 func ParseInputTime(text, unit string, start time.Time) (d sim.Duration, assumed string, err error) {
-	cal := calendar{start: start, given: !start.IsZero()}
+	cal := calendarOrNone(start)
 	c := &column{field: inputField(&sim.InputField{Type: sim.DurationInput}), clockUnit: clockFormatUnit(unit)}
 	c.time = pointInTime
 	if unit != "" && c.clockUnit == "" {
@@ -64,11 +72,19 @@ func ParseInputTime(text, unit string, start time.Time) (d sim.Duration, assumed
 		}
 		c.setKnownUnit(u)
 	}
+	if c.isLength(text) {
+		c.clock = alwaysLength
+	}
 	v, f := c.number(cellNumeral(cal.elapsed(c.field, text)), quantity.DecimalPoint)
 	if f != nil {
 		return 0, "", errors.New(f.Text)
 	}
-	if f := cal.assumption(c.field, text); f != nil && (c.clockUnit == "" || !quantity.IsShortClock(text)) {
+	switch f := cal.assumption(c.field, text); {
+	case f == nil:
+	case f.Refuses:
+		assumed = f.Text + ": " + f.Help
+		return 0, assumed, errors.New(assumed)
+	case c.clockUnit == "" || !quantity.IsShortClock(text):
 		assumed = f.Text + ": " + f.Help
 	}
 	return sim.Duration(v.Int()), assumed, nil

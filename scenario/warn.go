@@ -23,6 +23,8 @@ const (
 type placedWarning struct {
 	Problem
 	Code string
+	// From is the time from which a finding with the code changeOfClocks matters.
+	From sim.Time
 }
 
 // asWarning returns the warning with its place and its help as part of its text.
@@ -41,7 +43,7 @@ func (r *problemList) warn(code string, at place, field string, f *fault) {
 // newWarning names a varied parameter by its own path, so that its warnings are not listed twice.
 // That path is the warning's subject.
 func newWarning(code string, at place, field string, f *fault) placedWarning {
-	return placedWarning{newProblem(at, strings.TrimPrefix(field, "sweep.vary."), f), code}
+	return placedWarning{Problem: newProblem(at, strings.TrimPrefix(field, "sweep.vary."), f), Code: code}
 }
 
 // byPlace returns the warnings in order of file, line and column.

@@ -111,6 +111,8 @@ type Program struct {
 	ExactSums bool
 	// Start is the scenario's date at time 0 as in RFC 3339, or empty if it has none.
 	Start string
+	// Offsets lists the offsets from UTC of the start's time zone, if they change during the run.
+	Offsets string
 	// Antithetic says that every uniform u of the random streams is replaced by 1-u.
 	Antithetic bool
 	// TraceDetails makes a trace of events include their payloads and their handlers' log lines;

@@ -7,15 +7,16 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/simnode/simnode/internal/base/agents"
 	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/geo/netdraw"
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/reading/wallclock"
 	"github.com/simnode/simnode/internal/record/playback"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -183,9 +184,18 @@ func (d *description) timeOf(text string) (sim.Time, error) {
 		return d.prog.End, nil
 	}
 	t, err := parseTime(text)
-	start, noStart := time.Parse(time.RFC3339, d.prog.Start)
-	date, _, dated := quantity.ParseDate(strings.TrimSpace(text), start.Format("-0700"))
+	start, noStart := wallclock.ParseStart(d.prog.Start, d.prog.Offsets)
+	date, doubt, dated := wallclock.ParseDate(strings.TrimSpace(text), start.Location())
+	if _, _, isClock := quantity.ReadClock(strings.TrimSpace(text)); isClock {
+		sinceStart, _, unclear := scenario.ParseInputTime(strings.TrimSpace(text), "", start)
+		if unclear != nil {
+			return 0, errorf(Invalid, "%v", unclear)
+		}
+		t, err = sim.Time(sinceStart), nil
+	}
 	switch number := strings.TrimSpace(text); {
+	case doubt != nil:
+		return 0, errorf(Invalid, "%s: %s", doubt.Text, doubt.Help)
 	case dated && (noStart != nil || date.Before(start) || sim.Time(date.Sub(start)) > d.prog.End):
 		return 0, errorf(Invalid, "%q is not a date in the run, which lasts %v and starts at %s",
 			clip(text), d.prog.End, cmp.Or(d.prog.Start, "no particular date"))

@@ -77,7 +77,8 @@ func TestChangesAndFlowsTakeTimesOfDay(t *testing.T) {
 		`from: 7 AM, until: 7.30 am}`,
 		`from: "07:00", until: "07:30"}, times: clock`,
 		`from: "05:30", for: 2 h}, times: clock`,
-		`from: "01:00", until: 2 * 45 min}`,
+		`from: "07:00", until: "07:30"}`,
+		`from: "01:00", until: 2 * 45 min}, times: elapsed`,
 	} {
 		const east = "{name: High Street, heading: E, "
 		tuesday(t, "changes: "+east+"closed: true, "+window, "").Run().Expect("city.postponed", 300, 1)

@@ -15,12 +15,12 @@ import (
 )
 
 func TestTimesAreReadAsInATableOfInputs(t *testing.T) {
-	for _, text := range []string{"time,n\n8:02:30 am,1\n1:30,2\n90,3\n", "time (min),n\n1:30,1\n2.5,2\n", "time (mm:ss),n\n1:30,1\n"} {
+	for _, text := range []string{"time,n\n8:02:30 am,1\n9:30,2\n90,3\n1:30,4\n", "time (min),n\n1:30,1\n2.5,2\n", "time (mm:ss),n\n1:30,1\n"} {
 		const scenario = "start: 2020-06-30 08:00\nend: 91 min\n"
 		x := newTrial(t, scenario).start(0)
 		table := newTrial(t, scenario+"inputs: in.csv")
-		// A table refuses the times of which a feed only says how it reads them.
-		plain := strings.Replace(text, "\n1:30,2\n90,3", "\n1h30m,2\n90 s,3", 1)
+		// A table refuses the times that a feed assumes something about, or skips.
+		plain := strings.Replace(text, "\n90,3\n1:30,4", "\n90 s,3", 1)
 		table.write("in.csv", strings.Replace(strings.ReplaceAll(plain, "\n", ",log\n"), "log", "entity", 1))
 		table.o.Participants = nil
 		_, got := x.play(x.open(x.write("lines", text), nil))()
@@ -28,7 +28,7 @@ func TestTimesAreReadAsInATableOfInputs(t *testing.T) {
 			t.Errorf("%q: got %v, not %v", text, got, want)
 		}
 		if strings.Contains(text, "am") {
-			x.hasSaid(`line 3: "1:30" is read as`)
+			x.hasSaid(`line 5 is bad: "1:30" is earlier in the day than the start`)
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/simnode/simnode/internal/reading/wallclock"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -32,6 +33,9 @@ func (c *clock) parseStamp(text, unit string) (stamp, error) {
 		return stamp{date.UnixNano(), true}, nil
 	}
 	d, assumed, err := scenario.ParseInputTime(text, unit, c.start)
+	if err != nil && assumed != "" {
+		return stamp{}, err
+	}
 	if err != nil || d > 6*earliestUnixTime {
 		return stamp{}, fmt.Errorf("its time %.40q is not an ISO date, Unix time or duration; "+
 			"specify the unit of a number as in time=COLUMN:us", text)
@@ -51,13 +55,13 @@ type clock struct {
 	assumed string
 }
 
-func newClock(origin, start string) (*clock, error) {
+func newClock(origin, start, offsets string) (*clock, error) {
 	c := &clock{origin: origin}
 	if start == "" {
 		return c, nil
 	}
 	var err error
-	c.start, err = time.Parse(time.RFC3339Nano, start)
+	c.start, err = wallclock.ParseStart(start, offsets)
 	return c, err
 }
 

@@ -88,7 +88,7 @@ func (p *player) join(ctx context.Context) (err error) {
 	if p.mapping, err = newMapping(p.spec, p.seat.Description); err != nil {
 		return usage.Wrap(err)
 	}
-	if p.clock, err = newClock(p.spec.origin, p.seat.Description.Start); err != nil {
+	if p.clock, err = newClock(p.spec.origin, p.seat.Description.Start, p.seat.Description.Offsets); err != nil {
 		return err
 	}
 	return usage.Wrap(p.bookmark.open(p.host.State, p.seat.last.Next))

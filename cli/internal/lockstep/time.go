@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
-	"time"
 
+	"github.com/simnode/simnode/internal/reading/wallclock"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -50,7 +50,7 @@ func (t *instant) in(r run) (*sim.Time, error) {
 	} else if t.clock == "" {
 		return new(sim.Time(t.elapsed)), nil
 	}
-	start, _ := time.Parse(time.RFC3339Nano, r.describe().Start) // zero if there is none
+	start, _ := wallclock.ParseStart(r.describe().Start, r.describe().Offsets) // zero if there is none
 	if date, ok := scenario.ParseTimestamp(t.clock, start); ok && start.IsZero() {
 		return nil, fmt.Errorf("%.40q is a date, but the scenario has no start: add one, or pass a duration", t.clock)
 	} else if ok {

@@ -201,7 +201,7 @@ func (r gpxReader) point(e xml.StartElement, to *segment) error {
 	if text, _ := Misplaced(atKnownAltitude(at), true); text != "" {
 		return problemf(line, "expected lat from -90 to 90, lon from -180 to 180, and ele in metres", "%s", text)
 	}
-	when, _, ok := quantity.ParseDate(strings.TrimSpace(p.Time), "+0000")
+	when, _, ok := quantity.ParseDate(strings.TrimSpace(p.Time))
 	if !ok && strings.TrimSpace(p.Time) != "" {
 		return problemf(line, "expected a time such as 2024-01-31T06:00:00Z", "%s is not a valid time", flaw.Quote(p.Time))
 	}

@@ -27,20 +27,20 @@ var (
 func LooksLikeDate(text string) bool { return datePrefix.MatchString(text) }
 
 // ParseDate reads a date that begins with its year, and may have a time. zoned reports whether the
-// text gives its offset from UTC. Otherwise the date takes offset, which is written as "+0100".
-func ParseDate(text, offset string) (date time.Time, zoned, ok bool) {
+// text gives its offset from UTC. Otherwise the date is in UTC.
+func ParseDate(text string) (date time.Time, zoned, ok bool) {
 	if len(text) < len("2006/1/2") || (text[4] != '-' && text[4] != '/') {
 		return date, false, false
 	}
-	if date, zoned, ok = parseISODate(text, offset); ok {
+	if date, zoned, ok = parseISODate(text); ok {
 		return date, zoned, true
 	}
-	return parseAnyDate(text, offset)
+	return parseAnyDate(text)
 }
 
 // parseISODate is a faster ParseDate for what most logs hold: 2024-01-31 06:00, with or without a
 // T, seconds, and Z or an offset such as +01:00.
-func parseISODate(text, offset string) (date time.Time, zoned, ok bool) {
+func parseISODate(text string) (date time.Time, zoned, ok bool) {
 	const toMinutes, toSeconds = len("2006-01-02 15:04"), len(time.DateTime)
 	if len(text) < toMinutes || Digits(text[len("2006-01-02 "):]) != 2 {
 		return date, false, false
@@ -59,20 +59,17 @@ func parseISODate(text, offset string) (date time.Time, zoned, ok bool) {
 	case !hasSeconds:
 		layout = layout[:toMinutes] + layout[toSeconds:]
 	}
-	if !zoned && offset != "+0000" {
-		layout += "-0700"
-		text += offset
-	}
 	date, err := time.ParseInLocation(layout, text, time.UTC)
 	return date, zoned, err == nil
 }
 
-func parseAnyDate(text, offset string) (date time.Time, zoned, ok bool) {
+func parseAnyDate(text string) (date time.Time, zoned, ok bool) {
 	g := datePattern.FindStringSubmatch(textfile.PlainSpaces(text))
 	if g == nil {
 		return date, false, false
 	}
 	zoned = g[5] != ""
+	offset := "+0000"
 	if zoned {
 		signed := cmp.Or(strings.TrimLeft(g[5], "ZzUTCGM"), "+00")
 		offset = (strings.ReplaceAll(signed, ":", "") + "00")[:len("+0000")]

@@ -20,9 +20,8 @@ func TestTheFastWayReadsADateAsThePatternDoes(t *testing.T) {
 		for _, choices := range parts {
 			text += rapid.SampledFrom(choices).Draw(t, "part")
 		}
-		offset := rapid.SampledFrom([]string{"+0000", "-0330"}).Draw(t, "offset")
-		got, gotZoned, ok := parseISODate(text, offset)
-		want, wantZoned, wantOK := parseAnyDate(text, offset)
+		got, gotZoned, ok := parseISODate(text)
+		want, wantZoned, wantOK := parseAnyDate(text)
 		if ok && (!wantOK || got.String() != want.String() || gotZoned != wantZoned) {
 			t.Fatalf("%q: got %v, %t, want %v, %t, %t", text, got, gotZoned, want, wantZoned, wantOK)
 		}
@@ -31,11 +30,11 @@ func TestTheFastWayReadsADateAsThePatternDoes(t *testing.T) {
 
 func TestDatesAreReadAsProgramsWriteThem(t *testing.T) {
 	for text, want := range map[string]string{
-		"2025/03/03 00:00:00":                       "2025-03-02T23:00:00Z",
+		"2025/03/03 00:00:00":                       "2025-03-03T00:00:00Z",
 		"2025/03/03 00:00:00+00":                    "2025-03-03T00:00:00Z",
 		"2025/03/03 06:00:00.250+0530":              "2025-03-03T00:30:00.25Z",
-		"2025/3/3 6:00 PM":                          "2025-03-03T17:00:00Z",
-		"2025/03/03":                                "2025-03-02T23:00:00Z",
+		"2025/3/3 6:00 PM":                          "2025-03-03T18:00:00Z",
+		"2025/03/03":                                "2025-03-03T00:00:00Z",
 		"2025-03-03 10:00:03.123456789 +0000 UTC":   "2025-03-03T10:00:03.123456789Z",
 		"2025-03-03 10:00:00 -0500 EST m=+0.00012":  "2025-03-03T15:00:00Z",
 		"2025-03-03 10:00:00 +0545 +0545":           "2025-03-03T04:15:00Z",
@@ -49,7 +48,7 @@ func TestDatesAreReadAsProgramsWriteThem(t *testing.T) {
 		"2025/03-03":                                "",
 		"03/03/2025":                                "",
 	} {
-		date, _, ok := ParseDate(text, "+0100")
+		date, _, ok := ParseDate(text)
 		if got := date.UTC().Format(time.RFC3339Nano); ok != (want != "") || ok && got != want {
 			t.Errorf("%s: got %s, %t, want %q", text, got, ok, want)
 		}

@@ -113,6 +113,7 @@ func (f *File) readHeader() error {
 	f.Program, f.agents = p, p.Declared().Agents
 	p.Title = f.Title
 	p.Start = f.Start
+	p.Offsets = f.Offsets
 	p.Series = f.Series
 	p.Plots = f.Plots
 	f.space, err = spatial.New(f.Space)

@@ -44,6 +44,7 @@ func fileFormat() stored.Format[*header] {
 // header holds what the live view needs of a program, and of its run up to the time End.
 type header struct {
 	Title, Model, Start string
+	Offsets             string
 	Seed                uint64
 	End                 sim.Time
 	Space               sim.Space
@@ -110,6 +111,7 @@ func NewWriter(out io.Writer, p *sim.Program, titled titles.Set, end sim.Time) *
 		Title:   p.Title,
 		Model:   p.Model.Name,
 		Start:   p.Start,
+		Offsets: p.Offsets,
 		Seed:    p.Seed,
 		End:     end,
 		Space:   p.Space,

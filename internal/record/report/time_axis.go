@@ -47,8 +47,8 @@ func (d period) clockScale(length float64) scale {
 		s.title = "time in the iteration (h:min)"
 	}
 	add := func(t time.Time, layout string) {
-		if !t.Before(first) {
-			share := float64(t.Sub(first)) / float64(d.end)
+		if at, ok := d.clock.When(t); ok && at >= d.from {
+			share := float64(at.Sub(d.from)) / float64(d.end)
 			s.ticks = append(s.ticks, tick{Value: share * length, Label: t.Format(layout)})
 		}
 	}

@@ -3,33 +3,36 @@ package spans
 import (
 	"time"
 
+	"github.com/simnode/simnode/internal/reading/wallclock"
 	"github.com/simnode/simnode/sim"
 )
 
 // Clock tells the date and the time of day in a run. Without a date, a run starts at midnight.
 type Clock struct {
-	// start is what a clock in the scenario's time zone shows at time 0, as if it were UTC.
-	start time.Time
+	wall  wallclock.Clock
 	dated bool
 }
 
 // ClockOf returns the clock of a program.
 func ClockOf(p *sim.Program) Clock {
-	start, err := time.Parse(time.RFC3339, p.Start)
+	start, err := wallclock.ParseStart(p.Start, p.Offsets)
 	if err != nil {
 		return Clock{}
 	}
-	_, offset := start.Zone()
-	return Clock{start.UTC().Add(time.Duration(offset) * time.Second), true}
+	return Clock{wallclock.At(start), true}
 }
 
 // HasDate reports whether the run starts on a particular date.
 func (c Clock) HasDate() bool { return c.dated }
 
-// At returns what the clock shows at a time of the run, or of an iteration.
-func (c Clock) At(t sim.Time) time.Time { return c.start.Add(time.Duration(t)) }
+// At returns what the clock shows at a time of the run, or of an iteration, as if it were UTC.
+func (c Clock) At(t sim.Time) time.Time { return c.wall.Shown(t) }
 
-// SinceMidnight returns the time from the midnight before the start until t.
-func (c Clock) SinceMidnight(t sim.Time) sim.Time {
-	return t.Add(sim.Duration(c.start.Sub(c.start.Truncate(24 * time.Hour))))
+// When is the inverse of At. ok is false for a time that the clocks skip.
+func (c Clock) When(shown time.Time) (t sim.Time, ok bool) {
+	t = c.wall.When(shown)
+	return t, c.At(t).Equal(shown)
 }
+
+// SinceMidnight returns what the clock shows at t, counted from the midnight before the start.
+func (c Clock) SinceMidnight(t sim.Time) sim.Time { return sim.Time(c.wall.Read(t)) }

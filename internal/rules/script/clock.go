@@ -1,18 +1,15 @@
 package script
 
 import (
+	"math"
 	"slices"
 
+	"github.com/simnode/simnode/internal/reading/wallclock"
 	"github.com/simnode/simnode/sim"
 )
 
 // Clock turns the time since the start of a run into the time of day and the weekday.
-type Clock struct {
-	// StartOfDay is the time of day at the start.
-	StartOfDay sim.Duration
-	// FirstDay is the weekday of the start, from 0 for Monday.
-	FirstDay int
-}
+type Clock struct{ wallclock.Clock }
 
 // Now compiles the time since the start.
 func Now() *Expr {
@@ -21,25 +18,40 @@ func Now() *Expr {
 		Number: func(f *Frame) float64 { return f.Now.Seconds() }}
 }
 
-// read returns how many midnights have passed since the start, and the time since the last one.
-func (c Clock) read(now sim.Time) (days int64, sinceMidnight sim.Duration) {
-	rest := sim.Duration(now)%sim.Day + c.StartOfDay
-	return int64(sim.Duration(now)/sim.Day + rest/sim.Day), rest % sim.Day
+// read returns how many midnights the clock has passed since the start, and the time of day.
+func (c Clock) read(f *Frame) (days int64, sinceMidnight sim.Duration) {
+	span := c.SpanAt(f.Now)
+	// A week is added since the clocks may go back to the day before the start.
+	rest := sim.Duration(f.Now)%sim.Day + c.StartOfDay() + span.Shift + 7*sim.Day
+	days = int64(sim.Duration(f.Now)/sim.Day+rest/sim.Day) - 7
+	if f.traces() {
+		f.Trace.Note(days)
+		f.Trace.Note(int64(span.From))
+	}
+	return days, rest % sim.Day
 }
 
-func (c Clock) nextMidnight(f *Frame) sim.Time {
-	_, sinceMidnight := c.read(f.Now)
-	return f.Now.Add(sim.Day - sinceMidnight)
+// nextJump returns the next time at which the time of day jumps: at midnight, or when the clocks
+// change.
+func (c Clock) nextJump(f *Frame) sim.Time {
+	_, sinceMidnight := c.read(f)
+	return min(f.Now.Add(sim.Day-sinceMidnight), c.SpanAt(f.Now).Until)
+}
+
+// spanOf is SpanAt in seconds. shift turns a time of that span into the reading of the clock.
+func (c Clock) spanOf(seconds float64) (from, until, shift float64) {
+	if !c.Changes() {
+		return math.Inf(-1), math.Inf(1), c.StartOfDay().Seconds()
+	}
+	span := c.SpanAt(sim.Time(sim.FromSeconds(seconds)))
+	return span.From.Seconds(), span.Until.Seconds(), (c.StartOfDay() + span.Shift).Seconds()
 }
 
 // TimeOfDay compiles the time since midnight. It has no Rate, since it falls at midnight.
 func (c Clock) TimeOfDay() *Expr {
 	e := &Expr{Type: NumberOf("s"), Drifts: true, Clocked: true, isTimeOfDay: true, usesTimeOfDay: true}
 	e.Number = func(f *Frame) float64 {
-		days, sinceMidnight := c.read(f.Now)
-		if f.traces() {
-			f.Trace.Note(days)
-		}
+		_, sinceMidnight := c.read(f)
 		return sinceMidnight.Seconds()
 	}
 	e.Cross = func(float64) func(*Frame, float64) sim.Time { return c.crossing }
@@ -48,15 +60,15 @@ func (c Clock) TimeOfDay() *Expr {
 
 // crossing implements Expr.Cross for the time of day.
 func (c Clock) crossing(f *Frame, level float64) sim.Time {
-	_, sinceMidnight := c.read(f.Now)
+	_, sinceMidnight := c.read(f)
 	if !(sinceMidnight.Seconds() <= level && level < sim.Day.Seconds()) {
-		return c.nextMidnight(f)
+		return c.nextJump(f)
 	}
 	firstAbove := sim.FromSeconds(level)
 	if firstAbove.Seconds() <= level {
 		firstAbove++
 	}
-	return f.Now.Add(firstAbove - sinceMidnight)
+	return min(f.Now.Add(firstAbove-sinceMidnight), c.nextJump(f))
 }
 
 // Weekday compiles the name of the day. text returns the handle of a text.
@@ -66,14 +78,12 @@ func (c Clock) Weekday(text func(string) uint64) *Expr {
 	for _, name := range names {
 		handles = append(handles, text(name))
 	}
-	e := &Expr{Type: HandleOf(Text), Drifts: true, Clocked: true, Next: c.nextMidnight}
+	e := &Expr{Type: HandleOf(Text), Drifts: true, Clocked: true, Next: c.nextJump}
 	e.Choices = Choices{Texts: names}
+	firstDay := int64(c.FirstDay())
 	e.Handle = func(f *Frame) uint64 {
-		days, _ := c.read(f.Now)
-		if f.traces() {
-			f.Trace.Note(days)
-		}
-		return handles[(int64(c.FirstDay)+days)%int64(len(handles))]
+		days, _ := c.read(f)
+		return handles[(firstDay+days+7)%int64(len(handles))]
 	}
 	return e
 }
@@ -100,7 +110,7 @@ func (t *Table) numberKey(c *Call) *Expr {
 			"%s is looked up by the time of day, but does not repeat every day", c.Name)
 	case key.usesTimeOfDay && t.Shift != 0:
 		return c.Report("use now instead of time_of_day",
-			"%s would treat this value as a time since the start, but the run does not start at midnight", c.Name)
+			"%s would treat this value as a time since the start, which is not the time of day in this run", c.Name)
 	}
 	return key
 }

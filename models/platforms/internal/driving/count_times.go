@@ -125,7 +125,7 @@ func (s *survey) onTheirDays(rows []countRow, windows []roads.Window) []roads.Wi
 		if rows[i].Day == "" || !s.hasStart || !isInFirstDay(w) {
 			continue
 		}
-		clock := (sim.Duration(w.From) + s.StartOfDay()) % sim.Day
+		clock := s.Read(w.From) % sim.Day
 		from, isDate := s.OnDate(rows[i].Day, clock)
 		if e, _ := timetable.Parse(rows[i].Day); e.Days != 0 {
 			from = s.NextOn(e.Days, clock)

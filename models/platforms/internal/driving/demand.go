@@ -24,7 +24,7 @@ type demandSettings struct {
 	Profile  scenario.Node `optional:"yes" doc:"the weight of each hour from the start, for trips without a departure time; by default all depart in the first hour"`
 	Scale    float64       `default:"1" min:"0" doc:"a factor applied to all trip counts"`
 	Sample   float64       `default:"1" min:"0.001" max:"1" doc:"the share of the trips to simulate; the capacity and room of links shrink with it, and flows are scaled back up"`
-	Times    string        `default:"elapsed" enum:"elapsed,clock" doc:"whether 07:00 in trips, changes, flows and counts means seven hours after the start, or that time of day"`
+	Times    string        `optional:"yes" enum:"elapsed,clock" doc:"elapsed if 07:00 in trips, changes, flows and counts means seven hours after the start, or clock if it is a time of day even where that is earlier than the start"`
 	Stream   string        `optional:"yes" doc:"the name of the random stream from which the trips are drawn; defaults to the service's name"`
 }
 

@@ -3,30 +3,30 @@ package driving
 import (
 	"reflect"
 
-	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/internal/reading/timetable"
+	"github.com/simnode/simnode/internal/reading/wallclock"
 	"github.com/simnode/simnode/models/platforms/internal/roads"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
 
-const clockHelp = "add am or pm, or give the service the setting times: clock"
-
 // roadClock reads the times of a service's trips, changes, flows and counts.
 type roadClock struct {
 	timetable.Calendar
 	slot     *platform.Slot
 	hasStart bool
-	// onClock is set if 7:00 is a time of day, rather than seven hours after the start.
+	// onClock is set if 7:00 is a time of day, even if that is earlier than the start.
 	onClock bool
+	// isElapsed is set if 7:00 is seven hours after the start.
+	isElapsed bool
 }
 
 func clockOf(slot *platform.Slot, set *demandSettings) roadClock {
-	c := roadClock{slot: slot, onClock: set.Times == "clock"}
+	c := roadClock{slot: slot, onClock: set.Times == "clock", isElapsed: set.Times == "elapsed"}
 	if start, given := slot.World().StartDate(); given {
-		c.Start = start
+		c.Clock = wallclock.At(start)
 		c.hasStart = true
 	}
 	return c
@@ -34,12 +34,16 @@ func clockOf(slot *platform.Slot, set *demandSettings) roadClock {
 
 // readTimedTable is like readTable, but reads points in time by a clock.
 func readTimedTable[R any](c roadClock, node scenario.Node) (scenario.Table, []R) {
-	if !c.onClock && c.StartOfDay() == 0 {
-		return readTable[R](node)
-	}
-	tag := reflect.StructTag(` clock_help:"` + clockHelp + `"`)
-	if c.onClock {
+	var tag reflect.StructTag
+	switch {
+	case c.onClock:
 		tag = ` clock:"yes"`
+	case c.isElapsed:
+		tag = ` clock:"no"`
+	case c.StartOfDay() > 0:
+		tag = ` clock_help:"or give the service the setting times: clock, or times: elapsed"`
+	default:
+		return readTable[R](node)
 	}
 	fields := reflect.VisibleFields(reflect.TypeFor[R]())
 	for i := range fields {
@@ -137,10 +141,7 @@ func (c roadClock) point(node scenario.Node) sim.Time {
 		return 0
 	case isClock && c.onClock:
 		return c.Next(d)
-	case isClock && !half && c.StartOfDay() > 0:
-		node.Warn(warning.AssumedTime,
-			"for a time of day "+clockHelp+`; otherwise write "`+d.String()+`"`,
-			"%q is read as %v after the start, not as a time of day", node.Text(), d)
+	case isClock && !half && c.isElapsed:
 		return sim.Time(d)
 	}
 	if at, ok := node.Time(); ok {
