@@ -190,7 +190,7 @@ const AnyDistance = 1e12
 func (s *Space) HalfPeriod() float64 {
 	half := math.Inf(1)
 	for _, a := range s.axes {
-		if a.periodic {
+		if a.periodic && s.spec.Kind == sim.Torus {
 			half = min(half, a.period/2)
 		}
 	}
