@@ -49,6 +49,10 @@ func (c *compiler) readLookup(e scenario.Entry) {
 	if c.doc.Problems() > before || l.Rows == nil {
 		table = nil
 	}
+	isEndless := func(row script.Row) bool { return math.IsInf(row.Value, 1) }
+	if slices.ContainsFunc(l.Rows, isEndless) {
+		c.names.endlessTables = append(c.names.endlessTables, e.Key)
+	}
 	c.names.declareTable(e.Key, e.Value.Key(), table)
 }
 

@@ -26,6 +26,8 @@ type symbols struct {
 	uncalled map[string]scenario.Node
 	// bodies holds the text of each function.
 	bodies map[string]string
+	// endlessTables names the lookup tables that have the value inf.
+	endlessTables []string
 	// givenTexts holds the texts that a value can have, but not those that are only compared.
 	givenTexts map[Text]bool
 	// comparedTexts holds the texts that a script compares a value with.

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -165,31 +164,6 @@ func (r *rule) compileOn(t *template) {
 	}
 }
 
-func (r *rule) compileTimer(t *template) {
-	c := t.compiler
-	if node := r.node.Get("at"); node.Written() {
-		if at, ok := c.source.resolved(node).Time(); ok && !c.source.isLength(node) {
-			r.at = script.Constant(secondsType(), at.Seconds())
-		} else {
-			r.at = t.duration(node, t.scope(), `min:"0 s"`)
-		}
-		if end := c.builder.PeekEnd(); r.at.Const && sim.Time(sim.FromSeconds(r.at.Number(nil))) >= end {
-			node.Warn(warning.AfterEnd, "change this time, or the scenario's end",
-				"this is not before the end at %v, so the rule never runs", end)
-		}
-	}
-	if node := r.node.Get("every"); node.Written() {
-		r.every = t.duration(node, t.scope(), `above:"0 s"`)
-		if r.every != nil && r.every.Exponential && r.every.Drifts {
-			node.Warn(warning.Refused,
-				"give the rule a rate instead: \"rate: demand(now)\" for exponential(1 / demand(now)), or "+
-					"\"rate: min(1 / MEAN, HIGHEST)\" for exponential(MEAN)",
-				"every is read when a wait begins, so changes in its mean during a long wait are missed")
-		}
-	}
-	r.timer = defineEvent(c, r.name, sim.Planned, r.onTimer)
-}
-
 func (t *template) duration(node scenario.Node, in *scope, limits reflect.StructTag) *script.Expr {
 	e := t.compiler.values.expression(node, in, script.Want{Type: secondsType()})
 	if !e.OK() {
@@ -214,7 +188,7 @@ func (r *rule) compileBody(t *template, in *scope, test *script.Expr, name strin
 				additions = c.scripts.Additions(func() { act = r.compileAction(t, in) })
 			})
 			if node := r.node.Get("after"); node.Written() {
-				delay = t.duration(node, in, `min:"0 s"`)
+				delay = r.compileDelay(t, node, in)
 			}
 			return nil
 		})

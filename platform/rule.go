@@ -1,8 +1,6 @@
 package platform
 
 import (
-	"unsafe"
-
 	"github.com/simnode/simnode/internal/base/profile"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
@@ -20,6 +18,8 @@ type rule struct {
 	// at and every are nil unless it has a timer.
 	at, every *script.Expr
 	timer     sim.Event[sim.None]
+	// recurrence is nil without the key every.
+	recurrence *recurrence
 	// periodicTimer schedules the timer of a rule that may stretch or reads elapsed. Otherwise it
 	// is nil.
 	periodicTimer *Periodic
@@ -65,59 +65,6 @@ type ruling struct {
 
 func (r *rule) spent(p *Platform) bool {
 	return p.template.ruling.template != nil && p.template.ruling.Of(p).Spent&r.bit != 0
-}
-
-func (r *rule) startTimer(p *Platform) {
-	switch {
-	case r.at != nil:
-		at := sim.Time(sim.FromSeconds(r.at.Number(&p.frame)))
-		if at < p.Now() && r.every != nil {
-			r.repeat(p)
-		} else if at >= p.Now() {
-			r.fireAt(p, at)
-		}
-	case r.every != nil:
-		r.repeat(p)
-	}
-}
-
-// fireAt sets the timer to a time that no stretch changes.
-func (r *rule) fireAt(p *Platform, at sim.Time) {
-	switch {
-	case at == sim.Never:
-	case r.periodicTimer != nil:
-		r.periodicTimer.Start(p, at.Sub(p.Now()))
-	default:
-		r.timer.ScheduleAt(p.context, at, sim.None{})
-	}
-}
-
-func (r *rule) repeat(p *Platform) {
-	period := max(sim.FromSeconds(r.every.Number(&p.frame)), 1)
-	switch at := p.Now().Add(period); {
-	case at == sim.Never:
-	case r.periodicTimer != nil:
-		r.periodicTimer.Schedule(p, period)
-	default:
-		r.timer.ScheduleAt(p.context, at, sim.None{})
-	}
-}
-
-// turnRecord is the record of a rule with a periodicTimer. Scripts know its field without "it".
-type turnRecord struct {
-	Elapsed sim.Duration `param:"elapsed"`
-}
-
-// onTimer handles the event of the timer.
-func (r *rule) onTimer(p *Platform, _ sim.None) {
-	if r.periodicTimer != nil {
-		p.frame.It = p.reserve(unsafe.Sizeof(turnRecord{}))
-		*(*turnRecord)(p.frame.It) = turnRecord{r.periodicTimer.arrive(p).Since}
-	}
-	r.fire(p)
-	if r.every != nil && !r.spent(p) {
-		r.repeat(p)
-	}
 }
 
 // testConditions fires the first rule whose condition has become true, and reports whether there

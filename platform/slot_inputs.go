@@ -19,6 +19,10 @@ type settingInputs struct {
 	hasRecord bool
 	// isFollowed is set by Slot.Follow.
 	isFollowed bool
+	// hasStandby is set by Slot.Standby.
+	hasStandby bool
+	// names holds the names that the setting has looked up.
+	names []string
 	// remember samples the setting. It is nil unless the setting is watched.
 	remember func(*Platform)
 	// decisions is nil unless the setting has the tag ahead.

@@ -25,7 +25,6 @@ func single(t *testing.T, template, more string, files ...string) *platformtest.
 func TestWhatWouldSilentlyDoNothingGetsAWarning(t *testing.T) {
 	const swiss = "space: {kind: earth, west: 8 deg, east: 9 deg, south: 47 deg, north: 48 deg}\n"
 	for _, c := range [][3]string{
-		{`{rules: [{at: "14:00", do: count(x)}]}`, "start: 2025-01-01 06:00", "not as a time of day; for a time of day add am or pm"},
 		{`{parts: {ammo: {is: store, capacity: 2}}}`, "", "no part or rule of a depends on this store"},
 		{`{}`, swiss + "platforms: [{template: a, table: t.csv}]", "latitude and longitude swapped?"},
 	} {

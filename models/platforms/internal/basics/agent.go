@@ -43,6 +43,7 @@ type agent struct {
 	slot         *platform.Slot
 	set          *agentSettings
 	state        platform.State[agentState]
+	every        *platform.Standby
 	observations []observation
 	done         func(*platform.Platform) bool
 	// declared is unset unless it is controlled.
@@ -71,6 +72,7 @@ func installAgent(slot *platform.Slot, set *agentSettings) {
 		asked: platform.DefineSignal[sim.None](slot, "asked", "it has asked for an action"),
 		ended: platform.DefineSignal[sim.None](slot, "ended", "its episode has ended")}
 	a.turn = platform.DefineEvent(slot, "ask", sim.Statistics, func(p *platform.Platform, _ sim.None) { a.takeTurn(p) })
+	a.every = slot.Standby("every", set.Every, a.awaitTurn)
 	a.declareNames()
 	a.declare(a.readObservations())
 	slot.OnStart(a.askNow)
@@ -209,9 +211,14 @@ func (a *agent) takeTurn(p *platform.Platform) {
 		a.write(p, a.declared.Ask, values, reward)
 		s.Asked++
 		a.asked.Raise(p, sim.None{})
-		if a.set.Every.Given() {
-			platform.Reschedule(p, a.turn, &s.Next, p.Now().Add(max(a.set.Every.Duration(p), 1)))
-		}
+		a.awaitTurn(p)
+	}
+}
+
+// awaitTurn schedules the turn after one period, unless one is due already.
+func (a *agent) awaitTurn(p *platform.Platform) {
+	if s := a.state.Of(p); a.set.Every.Given() && s.Next == (sim.Ref{}) && !s.Ended {
+		platform.Reschedule(p, a.turn, &s.Next, p.Now().Add(max(a.every.Length(p), 1)))
 	}
 }
 

@@ -33,6 +33,8 @@ type failure struct {
 	parts    []*platform.Slot
 	due      sim.Event[sim.None]
 	down, up platform.Signal[sim.None]
+	// after and repair read those settings.
+	after, repair *platform.Standby
 	// causes holds the failures of its template, itself included.
 	causes []*failure
 }
@@ -73,7 +75,7 @@ func installFailure(slot *platform.Slot, set *failureSettings) {
 	})
 	slot.OnStart(func(p *platform.Platform) {
 		f.state.Of(p).Started = p.Now()
-		f.await(p, set.After.Duration(p))
+		f.await(p, f.after.Length(p))
 	})
 	slot.OnSwitch(func(p *platform.Platform, working bool) {
 		state := f.state.Of(p)
@@ -84,23 +86,25 @@ func installFailure(slot *platform.Slot, set *failureSettings) {
 	})
 	platform.KeepWhile(f.down, func(p *platform.Platform) bool { return f.state.Of(p).Down })
 	f.up.KeepUntil(f.down)
-	f.followMean("after", set.After, false)
-	f.followMean("repair", set.Repair, true)
+	f.after = f.follow("after", set.After, false)
+	f.repair = f.follow("repair", set.Repair, true)
 	f.declareNames()
 	f.declareForks()
 }
 
-// followMean draws an exponential wait again at each step of its mean, which makes the rate follow
-// that mean exactly. Down tells in which state the wait is under way.
-func (f *failure) followMean(setting string, length platform.Number, down bool) {
-	if !length.Exponential() {
-		return
-	}
-	f.slot.Follow(setting, length, func(p *platform.Platform) {
+// follow begins an infinite wait again when its length changes. It also draws an exponential wait
+// again at each step of its mean, which makes the rate follow that mean exactly. down tells in which
+// state the wait is under way.
+func (f *failure) follow(setting string, length platform.Number, down bool) (standby *platform.Standby) {
+	again := func(p *platform.Platform) {
 		if f.state.Of(p).Down == down {
-			f.await(p, max(length.Duration(p), 1))
+			f.await(p, max(standby.Length(p), 1))
 		}
-	})
+	}
+	if length.Exponential() {
+		f.slot.Follow(setting, length, again)
+	}
+	return f.slot.Standby(setting, length, again)
 }
 
 func (f *failure) declareNames() {
@@ -157,14 +161,14 @@ func (f *failure) setDown(p *platform.Platform, down bool) {
 	}
 	if !down {
 		f.up.Raise(p, sim.None{})
-		f.await(p, f.set.After.Duration(p))
+		f.await(p, f.after.Length(p))
 		return
 	}
 	state.Failures++
 	f.down.Raise(p, sim.None{})
 	repair := sim.Forever
 	if f.set.Repair.Given() {
-		repair = max(f.set.Repair.Duration(p), 1)
+		repair = max(f.repair.Length(p), 1)
 	}
 	f.await(p, repair)
 }

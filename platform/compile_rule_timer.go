@@ -1,0 +1,90 @@
+package platform
+
+import (
+	"reflect"
+	"slices"
+
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+func (r *rule) compileTimer(t *template) {
+	if node := r.node.Get("every"); node.Written() {
+		r.compileEvery(t, node)
+	}
+	if node := r.node.Get("at"); node.Written() {
+		r.compileAt(t, node)
+	}
+	r.timer = defineEvent(t.compiler, r.name, sim.Planned, r.onTimer)
+}
+
+func (r *rule) compileEvery(t *template, node scenario.Node) {
+	period := t.compileLength(node, func() *script.Expr { return t.duration(node, t.scope(), `above:"0 s"`) })
+	r.every = period.expr
+	if r.every.Exponential && r.every.Drifts {
+		node.Warn(warning.Refused,
+			"give the rule a rate instead: \"rate: demand(now)\" for exponential(1 / demand(now)), or "+
+				"\"rate: min(1 / MEAN, HIGHEST)\" for exponential(MEAN)",
+			"every is read when a wait begins, so changes in its mean during a long wait are missed")
+	}
+	e := &recurrence{standby: t.addStandby(period, r.repeat)}
+	e.isRandom = period.inputs != nil && period.inputs.draws
+	if clock := t.compiler.wallClock(); clock.Changes() && !e.isRandom {
+		e.clock = clock
+		e.due = State[sim.Duration]{t, t.addField("turn_due", reflect.TypeFor[sim.Duration]())}
+	}
+	r.recurrence = e
+}
+
+func (r *rule) compileAt(t *template, node scenario.Node) {
+	c := t.compiler
+	written := c.source.resolved(node)
+	var text string
+	if written.IsText() {
+		text = written.Text()
+	}
+	clock := c.wallClock()
+	timeOfDay, _, isTimeOfDay := quantity.ReadClock(text)
+	isDaily := r.every != nil && r.every.OK() && r.every.Const && sim.FromSeconds(r.every.Number(nil))%sim.Day == 0
+	var at sim.Time
+	var isTime bool
+	if isTimeOfDay && isDaily { // It has one meaning, even if it is earlier than the start.
+		at, isTime = clock.Next(timeOfDay), true
+	} else {
+		at, isTime = written.Time()
+	}
+	if isTime && !c.source.isLength(node) {
+		r.at = script.Constant(secondsType(), at.Seconds())
+	} else {
+		r.at = t.duration(node, t.scope(), `min:"0 s"`)
+	}
+	if end := c.builder.PeekEnd(); r.at.Const && sim.Time(sim.FromSeconds(r.at.Number(nil))) >= end {
+		node.Warn(warning.AfterEnd, "change this time, or the scenario's end",
+			"this is not before the end at %v, so the rule never runs", end)
+	}
+	e := r.recurrence
+	switch {
+	case e == nil:
+		return
+	case isTimeOfDay:
+		e.isAtClockTime, e.first = true, clock.NextReading(timeOfDay)
+	case quantity.LooksLikeDate(text):
+		e.isAtClockTime, e.first = true, clock.Read(at)
+	}
+	if isDaily {
+		c.doc.UsesTimeOfDay()
+	}
+}
+
+// compileDelay compiles the key after.
+func (r *rule) compileDelay(t *template, node scenario.Node, in *scope) *script.Expr {
+	delay := t.compileLength(node, func() *script.Expr { return t.duration(node, in, `min:"0 s"`) })
+	if cause := t.compiler.endlessAtTimes(delay); cause != "" && !slices.Contains(r.test.Names, cause) {
+		refuseEndless(delay, `to drop the action then, add "if: (`+node.Text()+`) < inf"; `+
+			"to put it off, use wait(...) in a process")
+	}
+	return delay.expr
+}
