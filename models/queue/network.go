@@ -3,6 +3,7 @@ package queue
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -50,7 +51,8 @@ func newNetwork(b *sim.Builder, p *Params) (n *network, err error) {
 	if n.Network, err = sim.DefineNetwork(b, spec); err != nil {
 		return nil, err
 	}
-	totals, sums := sumRoutes(p.Routes), make([]float64, len(n.stations))
+	totals := p.sumRoutes()
+	sums := make([]float64, len(n.stations))
 	for i, r := range p.Routes {
 		from, total := n.Edges()[i].From, totals[r.From]
 		sums[from] += r.Probability
@@ -60,6 +62,8 @@ func newNetwork(b *sim.Builder, p *Params) (n *network, err error) {
 				return nil, &sim.ParamError{Path: "params.routes", Row: i + 1, Reason: fmt.Sprintf(
 					"the probabilities of the routes from %q add up to %.10g: lower them to a total of at most 1", r.From, total.sum)}
 			}
+			cumulative /= total.sum
+		} else if total.isRoundedDown {
 			cumulative /= total.sum
 		}
 		n.cumulative = append(n.cumulative, cumulative)
@@ -82,11 +86,13 @@ type routeSum struct {
 	// decimals is the largest number of decimals in any of the probabilities.
 	decimals int
 	lastRow  int
+	// isRoundedDown is set if the sum is below 1 only because of rounding, so that nobody leaves.
+	isRoundedDown bool
 }
 
-func sumRoutes(routes []Route) map[string]routeSum {
+func (p *Params) sumRoutes() map[string]routeSum {
 	totals := map[string]routeSum{}
-	for i, r := range routes {
+	for i, r := range p.Routes {
 		t := totals[r.From]
 		_, fraction, _ := strings.Cut(strconv.FormatFloat(r.Probability, 'f', -1, 64), ".")
 		t.sum += r.Probability
@@ -97,7 +103,57 @@ func sumRoutes(routes []Route) map[string]routeSum {
 		}
 		totals[r.From] = t
 	}
+	p.findRoundedDown(totals)
 	return totals
+}
+
+// findRoundedDown marks the sums just below 1 of fractions such as thirds, and any such sum in a
+// closed network. It marks none if customers arrive, and would have no other way to leave.
+func (p *Params) findRoundedDown(totals map[string]routeSum) {
+	stations := p.allStations()
+	isOpen := slices.ContainsFunc(stations, func(s Station) bool { return s.Arrivals > 0 })
+	shares := map[string][]float64{}
+	for _, r := range p.Routes {
+		shares[r.From] = append(shares[r.From], r.Probability)
+	}
+	var rounded []string
+	hasExit := false
+	for _, s := range stations {
+		t := totals[s.Name]
+		if t.sum >= 1-sumTolerance {
+			continue
+		}
+		if t.areFractions(shares[s.Name]) || (!isOpen && t.roundsToOne()) {
+			rounded = append(rounded, s.Name)
+		} else {
+			hasExit = true
+		}
+	}
+	if isOpen && !hasExit {
+		return
+	}
+	for _, name := range rounded {
+		t := totals[name]
+		t.isRoundedDown = true
+		totals[name] = t
+	}
+}
+
+// areFractions reports whether the probabilities are sixths or equal shares of 1, but for the last
+// digit.
+func (t routeSum) areFractions(probabilities []float64) bool {
+	lastDigit := 1 / math.Pow10(max(t.decimals, 2))
+	return t.routes > 1 && slices.ContainsFunc([]int{6, t.routes}, func(parts int) bool {
+		total := 0.0
+		for _, share := range probabilities {
+			count := math.Round(share * float64(parts))
+			if math.Abs(share-count/float64(parts)) > lastDigit-sumTolerance {
+				return false
+			}
+			total += count
+		}
+		return total == float64(parts)
+	})
 }
 
 // roundsToOne reports whether the probabilities may have added up to 1 before they were rounded.
@@ -109,15 +165,16 @@ func (t routeSum) roundsToOne() bool {
 
 // Warnings implements sim.Warner.
 func (p *Params) Warnings() (warnings []sim.ParamError) {
-	totals := sumRoutes(p.Routes)
+	totals := p.sumRoutes()
 	warnings = append(p.drainWarnings(totals), p.serviceWarnings()...)
 	for i, r := range p.Routes {
 		t := totals[r.From]
-		if t.lastRow != i+1 || math.Abs(t.sum-1) < warningTolerance || !t.roundsToOne() {
+		isRounded := t.roundsToOne() || t.isRoundedDown
+		if t.lastRow != i+1 || math.Abs(t.sum-1) < warningTolerance || !isRounded {
 			continue
 		}
 		effect := "they are scaled to a total of 1"
-		if t.sum < 1 {
+		if t.sum < 1 && !t.isRoundedDown {
 			effect = "the other customers leave"
 		}
 		warnings = append(warnings, sim.ParamError{Path: "params.routes", Row: i + 1, Reason: warning.Markf(

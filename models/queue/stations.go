@@ -51,7 +51,7 @@ func (p *Params) drainWarnings(totals map[string]routeSum) []sim.ParamError {
 	for i, s := range p.Stations {
 		var cure string
 		switch {
-		case totals[s.Name].sum < 1-sumTolerance:
+		case totals[s.Name].sum < 1-sumTolerance && !totals[s.Name].isRoundedDown:
 			cure = "make the probabilities of its routes add up to 1"
 		case s.Patience > 0:
 			cure = "leave its patience empty"
