@@ -1,6 +1,7 @@
 package platform
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/warning"
@@ -84,8 +85,8 @@ func (t *template) mayPickOne(test script.Test) bool {
 	})
 }
 
-// isMadeByAll reports whether the call is taken to run in every platform of its template. Platforms
-// that come and go are not there at the end, when the run would tell.
+// isMadeByAll reports whether the call is taken to run in every platform of its template. That
+// refuses platforms that come and go before the run.
 func (s *setter) isMadeByAll() bool {
 	t := s.template
 	if s.isUnreachable {
@@ -142,7 +143,66 @@ func (w *World) checkSetters(o *series) {
 		s.template.isReadAtEnd = true
 		s.template.setters = append(s.template.setters, s)
 	}
-	w.reviews = append(w.reviews, func(f *sim.Final) { w.reviewSetters(f, o) })
+	removed := w.countRemovedSetters(o)
+	w.reviews = append(w.reviews, func(f *sim.Final) { w.reviewSetters(f, o, removed) })
+}
+
+// countRemovedSetters declares a series that counts, for each level of a gauge, the platforms that
+// had set it and were removed. It returns nil if none can be. The series is a gauge, so that the
+// warm-up counts too.
+func (w *World) countRemovedSetters(o *series) *sim.KeyedSeries {
+	var templates []*template
+	for _, s := range o.setters {
+		if s.template.mayBeRemoved() && !slices.Contains(templates, s.template) {
+			templates = append(templates, s.template)
+		}
+	}
+	if templates == nil {
+		return nil
+	}
+	name := func(key uint64) string { return cmp.Or(w.levelText(o, key), o.name) }
+	removed := sim.DefineKeyedSeries(w.compiler.builder, sim.GaugeSeries, "removed_setters."+o.name, "",
+		"the removed platforms that had set the gauge "+o.name, name)
+	for _, t := range templates {
+		w.removed.s.listen(t, listener{overhearRank, func(p *Platform) {
+			p.AtEnd(func() { // other rules may yet set the gauge
+				for _, key := range o.levelsSetBy(p) {
+					removed.Add(p.context, key, 1)
+				}
+			})
+		}})
+	}
+	return &removed
+}
+
+// mayBeRemoved reports whether a script, a carrier or a part may remove the template's platforms.
+func (t *template) mayBeRemoved() bool {
+	c := t.compiler
+	isCarried := t.ride.template != nil || c.world.Carried(t.handle)
+	mayEndOnItsWay := c.world.replay != nil || t.orbits()
+	return t.removes || t.spawned || t.accepts != nil || isCarried || mayEndOnItsWay ||
+		c.hasPart("effector") || c.hasPart("aggregate")
+}
+
+// levelText returns the label of a level, or "" if the gauge has only one.
+func (w *World) levelText(o *series, key uint64) string {
+	if !o.labeled() {
+		return ""
+	}
+	return w.labelText(o, key)
+}
+
+// levelsSetBy returns the keys of the levels that the platform's calls have set last.
+func (o *series) levelsSetBy(p *Platform) (keys []uint64) {
+	for _, s := range o.setters {
+		if s.template != p.template {
+			continue
+		}
+		if level := s.state.Of(p); level.Calls > 0 && !slices.Contains(keys, level.Key) {
+			keys = append(keys, level.Key)
+		}
+	}
+	return keys
 }
 
 func (o *series) refuseSharing(s *setter) {
@@ -150,8 +210,8 @@ func (o *series) refuseSharing(s *setter) {
 		"several platforms set the gauge %s, and each replaces what the others have set", o.name)
 }
 
-// reviewSetters refuses a gauge if two of the platforms that exist at the end have set one level.
-func (w *World) reviewSetters(f *sim.Final, o *series) {
+// reviewSetters refuses a gauge if two platforms have set one level. removed may be nil.
+func (w *World) reviewSetters(f *sim.Final, o *series, removed *sim.KeyedSeries) {
 	first := map[uint64]sim.EntityID{}
 	for _, s := range o.setters {
 		var one, other sim.EntityID
@@ -169,6 +229,17 @@ func (w *World) reviewSetters(f *sim.Final, o *series) {
 			f.Warn(warning.Refused, o.name,
 				"%v: %s and %s have both set the gauge %s, and each replaces what the other has set: %s",
 				s.at, w.Describe(f, one), w.Describe(f, other), o.name, o.sharingHelp())
+			return
+		}
+	}
+	if removed == nil {
+		return
+	}
+	for _, level := range removed.Of(f).ByLabel {
+		if level.Last > 1 || first[level.Key] != 0 {
+			f.Warn(warning.Refused, o.name,
+				"%v: several platforms have set the gauge %s, and each replaces what the others have set: %s",
+				o.setters[0].at, o.name, o.sharingHelp())
 			return
 		}
 	}

@@ -58,8 +58,17 @@ func (mt *messageTypes) read() {
 		mt.world.messages = append(mt.world.messages, t)
 		mt.names.declare(e.Key, t.at, script.NewFunction(func(call *script.Call) *script.Expr {
 			mt.refs.messageCall(call, t)
+			mt.noteMaker(t)
 			return t.compile(call)
 		}))
+	}
+}
+
+// noteMaker notes that the rule or process which is being compiled makes a message.
+func (mt *messageTypes) noteMaker(t *MessageType) {
+	r := mt.values.compiler.currentRule
+	if r != nil && mt.scripts.Guard != script.Unreachable && !slices.Contains(t.makers, r) {
+		t.makers = append(t.makers, r)
 	}
 }
 

@@ -68,6 +68,10 @@ const maxCoordinate = "1e11 m"
 
 func (pr *placeReader) read() {
 	w := pr.world
+	if !w.unbounded {
+		w.areas = append(w.areas, boxArea(w, pr.builder.Space().Bounds))
+		w.areas[0].name = everywhereName
+	}
 	for _, e := range pr.source.entries("places") {
 		read := pr.position
 		if pr.source.namesFeatures(e.Value) {
@@ -75,15 +79,13 @@ func (pr *placeReader) read() {
 		}
 		at, ok := read(e.Value)
 		if ok {
+			pr.checkMixUps(e.Value, []sim.Vec{at})
 			pr.layOutShape(analysis.Places, e, sim.PointFigure, []sim.Vec{at})
 		}
 		ValidName(e.Key, e.Value.Key())
 		pr.names.declare(e.Key, e.Value.Key(), script.ConstantPosition(at))
 	}
-	bounds := pr.builder.Space().Bounds
-	if pr.builder.Space().Kind != sim.NoSpace {
-		w.areas = append(w.areas, boxArea(w, bounds))
-		w.areas[0].name = everywhereName
+	if !w.unbounded {
 		pr.names.declareHandle(areaName, everywhereName, pr.doc.Section("space"), 1)
 	}
 	for _, e := range pr.source.entries("areas") {
@@ -136,6 +138,7 @@ func (pr *placeReader) addRoute(name string, node scenario.Node) Route {
 		node.Errorf("list its positions, or specify a GeoJSON or GPX file",
 			"a route needs at least one position")
 	}
+	pr.checkMixUps(node, r.points)
 	pr.world.routes = append(pr.world.routes, r)
 	return Route(len(pr.world.routes))
 }
@@ -145,23 +148,27 @@ func (pr *placeReader) addArea(name string, node scenario.Node) Area {
 	a := &area{}
 	before := pr.doc.Problems()
 	var err error
+	var written []sim.Vec
 	switch {
 	case pr.source.namesFeatures(node):
 		a = pr.areaFromFile(node)
+		written = slices.Concat(a.outline...)
 	case node.IsList():
-		corners := pr.positions(node)
+		written = pr.positions(node)
 		if pr.doc.Problems() == before {
-			a, err = polygonArea(w, corners)
+			a, err = polygonArea(w, written)
 		}
 	case node.Get("radius").Written() || node.Get("centre").Written():
 		node.Known("centre", "radius")
 		centre, _ := pr.position(node.Get("centre"))
+		written = []sim.Vec{centre}
 		radius := pr.values.number(`above:"0 m" max:"1e11 m"`, node.Get("radius"), metresType())
 		if pr.doc.Problems() == before {
 			a, err = circleArea(w, centre, radius)
 		}
 	case node.IsMapping():
 		box := pr.readBox(node)
+		written = []sim.Vec{box.Min, box.Max}
 		if pr.doc.Problems() == before {
 			a = boxArea(w, box)
 			pr.handles = [][2]float64{{box.Min.X, box.Min.Y}, {box.Max.X, box.Max.Y}}
@@ -177,6 +184,9 @@ func (pr *placeReader) addArea(name string, node scenario.Node) Area {
 		for _, corner := range ring {
 			pr.extent.extend(corner)
 		}
+	}
+	if pr.doc.Problems() == before {
+		pr.checkMixUps(node, written)
 	}
 	a.name = name
 	w.areas = append(w.areas, a)

@@ -7,7 +7,6 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/spelling"
-	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/geo/orbit"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
@@ -254,7 +253,10 @@ func (ros *roster) addBatch(b *batch) {
 		b.node.Errorf("", "a scenario can start with at most %d platforms", maxPlatforms)
 		return
 	}
-	ros.warnIfSwapped(b)
+	isWritten := b.drawPlace == nil && !b.template.orbits()
+	if isWritten && !ros.lacksPlace(b) {
+		ros.places.checkMixUps(b.node, b.positions)
+	}
 	t := b.template
 	b.first = sim.EntityID(w.count + 1)
 	ros.batches = append(ros.batches, b)
@@ -281,21 +283,6 @@ func (ros *roster) addBatch(b *batch) {
 			allNamed = append(allNamed, named{t, sim.At(at), public, isAbsent})
 			w.named[id] = &allNamed[len(allNamed)-1]
 			ros.names.declareHandle(platformName, w.String(Text(public.Name)), nameKey, int(id))
-		}
-	}
-}
-
-// warnIfSwapped warns of a position that is within the bounds of the space only if its latitude is
-// taken for its longitude.
-func (ros *roster) warnIfSwapped(b *batch) {
-	for i := 0; ros.world.earth && !b.template.orbits() && i < len(b.positions); i++ {
-		at := b.positions[i]
-		everywhere := Area(1)
-		if !ros.world.Contains(everywhere, at) &&
-			ros.world.Contains(everywhere, sim.Vec{X: at.Y, Y: at.X}) {
-			b.node.Warn(warning.DoubtfulGeography, "are its latitude and longitude swapped?",
-				"a platform starts at lat %g, lon %g, outside the space", at.Y, at.X)
-			return
 		}
 	}
 }

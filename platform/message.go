@@ -28,8 +28,10 @@ type MessageType struct {
 	bounded []*script.Layout
 	at      scenario.Node
 	// made holds the calls that make one, and heard is set if a rule or part listens to it.
-	made  []script.Place
-	heard bool
+	made []script.Place
+	// makers holds the rules and processes that make it.
+	makers []*rule
+	heard  bool
 	// ofParts is set if DefineMessage has declared it.
 	ofParts bool
 }

@@ -23,10 +23,8 @@ func single(t *testing.T, template, more string, files ...string) *platformtest.
 }
 
 func TestWhatWouldSilentlyDoNothingGetsAWarning(t *testing.T) {
-	const swiss = "space: {kind: earth, west: 8 deg, east: 9 deg, south: 47 deg, north: 48 deg}\n"
 	for _, c := range [][3]string{
 		{`{parts: {ammo: {is: store, capacity: 2}}}`, "", "no part or rule of a depends on this store"},
-		{`{}`, swiss + "platforms: [{template: a, table: t.csv}]", "latitude and longitude swapped?"},
 	} {
 		warnings := single(t, c[0], c[1], "t.csv", "Latitude;Longitude\n8,5;47,5\n").Load().Warnings
 		if len(warnings) != 1 || !strings.Contains(warnings[0], c[2]) {

@@ -3,6 +3,7 @@ package basics
 import (
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -90,6 +91,21 @@ func installFailure(slot *platform.Slot, set *failureSettings) {
 	f.repair = f.follow("repair", set.Repair, true)
 	f.declareNames()
 	f.declareForks()
+	slot.Later(f.refuseIfIdle)
+}
+
+// refuseIfIdle refuses breakdowns that change nothing, if the scenario has scripts that would go on.
+func (f *failure) refuseIfIdle() {
+	slot := f.slot
+	isRead := slices.ContainsFunc([]string{"down", "failures", "downtime", "availability"}, slot.Uses)
+	isHeard := f.down.Heard(slot.Template()) || f.up.Heard(slot.Template())
+	if len(f.parts) > 0 || isRead || isHeard || !slot.HasScripts() {
+		return
+	}
+	slot.Setting("after").Warn(warning.Refused,
+		"scripts go on during a failure, so test "+slot.Name()+".down in them, or let them work with a part that fails, "+
+			"such as a resource; to measure the failures alone, observe "+slot.Name()+".availability",
+		"%s has no part to stop, and no script notices its failures", slot)
 }
 
 // follow begins an infinite wait again when its length changes. It also draws an exponential wait
