@@ -101,10 +101,13 @@ func (pr *process) compileWait(t *template, call *script.Wait) *processWait {
 	w.offerRecords()
 	for _, i := range w.events {
 		e := pr.awaitLastCall(w.causes[i].event)
-		if e != nil && e.move != nil && w.IsTested && len(w.causes) == 1 {
-			e.move.prepare()
-			w.IfThwarted = e.done.layout
+		if e == nil || !w.IsTested || len(w.causes) > 1 {
+			continue
 		}
+		if e.move != nil {
+			e.move.prepare()
+		}
+		w.IfThwarted = e.done.layout
 	}
 	pr.reviewCommands(t, w)
 	return w
@@ -227,7 +230,11 @@ func (pr *process) listen(t *template) {
 		if l == nil {
 			l = &processListener{process: pr, signal: s, byWait: make([][]int, len(pr.waits)+1)}
 			listeners = append(listeners, l)
-			s.listen(t, listener{ruleRank, timed(pr.label, l.hear)})
+			hear := l.hear
+			if s.addressee != nil {
+				hear = l.hearOwn
+			}
+			s.listen(t, listener{ruleRank, timed(pr.label, hear)})
 		}
 		return l
 	}

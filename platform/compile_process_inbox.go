@@ -31,11 +31,12 @@ func (pr *process) addInbox(t *template, listeners []*processListener) {
 	pr.lookAgain = []listener{{run: timed(pr.label, pr.takeOldest)}}
 }
 
-// isOnlySource reports whether the event of the command can only follow a call by the process.
+// isOnlySource reports whether the event of the command can only follow a call by the process. A
+// part whose calls overlap may also act by itself.
 func (own *ownCommand) isOnlySource() bool {
 	isByOther := func(u Use) bool { return u.rule != own.process.rule }
 	isGivenByOther := func(m *Member) bool { return m.run != nil && slices.ContainsFunc(m.uses, isByOther) }
-	return !slices.ContainsFunc(own.slot.members, isGivenByOther)
+	return own.ending.done.addressee == nil && !slices.ContainsFunc(own.slot.members, isGivenByOther)
 }
 
 func (pr *process) addTray(t *template, name string, event *signal) *tray {

@@ -20,6 +20,8 @@ type signal struct {
 	isTrue     func(*Platform) bool
 	// tellsFailure, unless nil, reports whether a record tells that the command has failed after all.
 	tellsFailure func(it unsafe.Pointer) bool
+	// addressee is nil unless the signal is from DefineEnds.
+	addressee func(it unsafe.Pointer) Caller
 	// listeners is indexed by the number of the template. Its parts come before its rules.
 	listeners [maxTemplates][]listener
 }

@@ -13,8 +13,8 @@ type ending struct {
 	// argument is empty unless the ending applies only to calls that have this argument.
 	argument string
 	done     *signal
-	// announced is the event that tells scripts of the success. It equals done unless the command
-	// is a move.
+	// announced is the event that tells scripts of the success. It equals done unless only processes
+	// hear done.
 	announced *signal
 	refusals  []*signal
 	// move and endless are nil unless the ending is from MoveEnds.Add.

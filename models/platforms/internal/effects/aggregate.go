@@ -68,6 +68,7 @@ type aggregate struct {
 	farewell   sim.Event[memberStrength]
 
 	hasSplit, hasMerged platform.Signal[sim.None]
+	merges              *platform.Ends[sim.None]
 	// each is the strength of a full member.
 	each float64
 
@@ -106,8 +107,7 @@ func installAggregate(slot *platform.Slot, set *aggregateSettings) {
 	a := &aggregate{aggregateSettings: set, slot: slot, state: platform.DefineState[aggregateState](slot),
 		hasSplit:  platform.DefineSignal[sim.None](slot, "split", "it has become dormant, and its members are about to start"),
 		hasMerged: platform.DefineSignal[sim.None](slot, "merged", "it is whole again")}
-	platform.Command(slot, "split", "splits the aggregate, if it is working", func(p *platform.Platform, _ sim.None) { a.split(p) })
-	platform.Command(slot, "merge", "merges the aggregate, if it is split", func(p *platform.Platform, _ sim.None) { a.merge(p) })
+	a.declareCommands()
 	platform.Attribute(slot, "whole", "", "whether it is whole: not split, splitting or merging", a.whole)
 	platform.Attribute(slot, "members", "", "the number of remaining members; 0 while it is whole",
 		func(p *platform.Platform) int { return int(a.state.Of(p).Left) })
@@ -129,6 +129,27 @@ func installAggregate(slot *platform.Slot, set *aggregateSettings) {
 		return links
 	})
 	a.register()
+}
+
+func (a *aggregate) declareCommands() {
+	declined := platform.NewSignal[sim.None]()
+	split := platform.Command(a.slot, "split", "splits the aggregate, if it is working", func(p *platform.Platform, _ sim.None) {
+		if !a.canSplit(p) {
+			declined.Raise(p, sim.None{})
+		}
+		a.split(p)
+	})
+	platform.EndsWith(split, a.hasSplit, declined)
+	merge := platform.Command(a.slot, "merge", "merges the aggregate, if it is split", func(p *platform.Platform, _ sim.None) {
+		if a.whole(p) {
+			a.merges.End(p, p.Caller(), sim.None{})
+		}
+		a.merge(p)
+	})
+	a.merges = platform.DefineEnds[sim.None](merge, nil)
+	a.merges.TellsSuccess(a.hasMerged)
+	a.hasSplit.KeepUntil(a.hasMerged)
+	a.hasMerged.KeepUntil(a.hasSplit)
 }
 
 // register checks the settings, and joins the aggregate to the template of its members.
@@ -196,11 +217,13 @@ func (a *aggregate) declareEvents() {
 
 func (a *aggregate) whole(p *platform.Platform) bool { return a.state.Of(p).Stage == aggregateWhole }
 
+func (a *aggregate) canSplit(p *platform.Platform) bool { return a.slot.Working(p) && a.whole(p) }
+
 func (a *aggregate) split(p *platform.Platform) {
-	s := a.state.Of(p)
-	if !a.slot.Working(p) || s.Stage != aggregateWhole {
+	if !a.canSplit(p) {
 		return
 	}
+	s := a.state.Of(p)
 	s.Stage, s.Leg = aggregateSplitting, legOf(p)
 	p.Hide()
 	platform.Reschedule(p, a.due, &s.Due, p.Now().Add(exposure(p)))
@@ -281,6 +304,7 @@ func (a *aggregate) wake(p *platform.Platform) {
 	p.Move(sim.At(p.Position()))
 	p.Show()
 	a.hasMerged.Raise(p, sim.None{})
+	a.merges.EndAll(p, sim.None{})
 }
 
 func (a *aggregate) reported(p *platform.Platform, r memberReport) {

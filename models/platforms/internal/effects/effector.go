@@ -66,6 +66,7 @@ type effector struct {
 	missed  platform.Signal[effectMissed]
 	felt    platform.Signal[effectFelt]
 	reasons [missedByChance + 1]platform.Text
+	waits   useWaits
 	// witness, unless nil, writes a row of the table interactions.
 	witness func(target *platform.Platform, r receipt)
 }
@@ -91,7 +92,8 @@ func EffectorPart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "effector", Author: builtin.Author, Version: 1,
 		Summary: "acts on another platform: rescues, destroys, damages or refuels it",
-		Doc: "Each use ends with the done event when its time is up, or with the missed event. Reach, probability and " +
+		Doc: "Each use ends with the done event when its time is up, or with the missed event. A process can wait for " +
+			"it, as in wait(winch.use(buoy)); after a miss, the wait is false and it.reason says why. Reach, probability and " +
 			"damage are computed when the use starts. One lookahead before done, the target receives the event named by " +
 			"\"effect\", and whichever of \"removes\", \"damage\" and \"gives\" is set is applied. Damage from several " +
 			"effectors adds up, and a target with no strength left is removed. A use is aborted if the part stops working, " +
@@ -161,10 +163,12 @@ func (e *effector) declareNames() {
 	e.done = platform.DefineSignal[effectDone](slot, "done", "a use has succeeded")
 	e.missed = platform.DefineSignal[effectMissed](slot, "missed", "a use has ended without effect")
 	e.felt = platform.DefineCommonSignal[effectFelt](slot, e.Effect, "an effector has acted on the platform")
+	e.felt.Keep()
 	for i := range e.reasons {
 		e.reasons[i] = slot.World().Text(missReason(i).String())
 	}
-	platform.Command(slot, "use", "starts acting on a platform", func(p *platform.Platform, a target) { e.use(p, a.Target) })
+	use := platform.Command(slot, "use", "starts acting on a platform", func(p *platform.Platform, a target) { e.use(p, a.Target) })
+	e.declareWaits(use)
 	platform.Command(slot, "stop", "aborts the current use", e.stop)
 	platform.Attribute(slot, "busy", "", "whether a use is in progress", e.busy)
 	platform.Attribute(slot, "target", "", "the target of the current use, or nobody",

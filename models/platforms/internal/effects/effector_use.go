@@ -76,33 +76,43 @@ func (e *effector) declareEvents() {
 	})
 	e.present = platform.DefineEvent(e.slot, "present", sim.Interaction, func(p *platform.Platform, silence sim.Ref) {
 		p.Context().Cancel(silence)
-		e.miss(p, p.Context().Source(), missedOutOfReach)
+		e.waits.answer(p, e.miss(p, p.Context().Source(), missedOutOfReach))
 	})
 	e.silence = platform.DefineEvent(e.slot, "silence", sim.State, func(p *platform.Platform, target sim.EntityID) {
-		e.miss(p, target, missedGone)
+		e.waits.answer(p, e.miss(p, target, missedGone))
 	})
 }
 
 func (e *effector) busy(p *platform.Platform) bool { return e.state.Of(p).Stage != useIdle }
 
-func (e *effector) miss(p *platform.Platform, target sim.EntityID, why missReason) {
+// miss tells the rules of a miss, and returns the record for a process that waits for the use.
+func (e *effector) miss(p *platform.Platform, target sim.EntityID, why missReason) useEnd {
 	e.missed.Raise(p, effectMissed{target, e.reasons[why]})
+	return useEnd{effectDone{Target: target}, e.reasons[why]}
+}
+
+// decline is miss for a use that the running command cannot start.
+func (e *effector) decline(p *platform.Platform, target sim.EntityID, why missReason) {
+	e.waits.ends.End(p, p.Caller(), e.miss(p, target, why))
 }
 
 func (e *effector) use(p *platform.Platform, target sim.EntityID) {
+	e.waits.forget(p)
 	switch seen, visible := p.See(target); {
 	case !e.slot.Working(p) || p.Removed():
-		e.miss(p, target, missedStopped)
+		e.decline(p, target, missedStopped)
 	case e.busy(p):
-		e.miss(p, target, missedBusy)
+		e.decline(p, target, missedBusy)
 	case target == 0 || target == p.ID():
-		e.miss(p, target, missedUnfit)
+		e.decline(p, target, missedUnfit)
 	case !visible || slant(p, &seen) > e.Reach.Of(p):
+		e.waits.ask(p, target)
 		c, lookahead := p.Context(), p.World().Lookahead()
 		e.ask.Send(c, target, lookahead, e.silence.Schedule(c, 2*lookahead, target))
 	case !p.Matches(e.Targets, &seen) || !e.canFill(p, &seen):
-		e.miss(p, target, missedUnfit)
+		e.decline(p, target, missedUnfit)
 	default:
+		e.waits.begin(p)
 		e.start(p, &seen, p.Now())
 		if s := e.state.Of(p); s.Stage == useClaiming && e.seeks() {
 			s.Stage = useCommanded
@@ -149,7 +159,7 @@ func (e *effector) unpromised(p *platform.Platform) float64 {
 func (e *effector) start(p *platform.Platform, seen *sim.Seen, began sim.Time) {
 	target, cost := p.Contact(seen), max(e.uses.Of(p), 0)
 	if !e.canPay(p, cost) {
-		e.miss(p, target.ID, missedEmpty)
+		e.waits.finish(p, e.miss(p, target.ID, missedEmpty))
 		return
 	}
 	s := e.state.Of(p)
@@ -282,11 +292,13 @@ func (e *effector) finish(p *platform.Platform, r receipt) {
 	target := s.Target
 	*s = (effectorState{})
 	if r.Miss != notMissed {
-		e.miss(p, target, r.Miss)
+		e.waits.finish(p, e.miss(p, target, r.Miss))
 		return
 	}
 	if e.Gives.Given() {
 		e.store.Add(p, -r.Amount)
 	}
-	e.done.Raise(p, effectDone{target, r.Amount})
+	done := effectDone{target, r.Amount}
+	e.done.Raise(p, done)
+	e.waits.finish(p, useEnd{effectDone: done})
 }

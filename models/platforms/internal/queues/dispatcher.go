@@ -72,6 +72,7 @@ type dispatcher struct {
 	line        *line[platform.Message]
 	dispatching *dispatching
 	roll        *platform.Roll
+	waits       taskWaits
 	// births is nil unless a responder can have a platform.Birth that is not zero.
 	births *platform.State[birthsState]
 	// trends is nil unless the rating of a responder can change steadily.
@@ -129,8 +130,9 @@ func installDispatcher(slot *platform.Slot, set *dispatcherSettings) {
 		Task platform.Message `param:"task" unit:"own" doc:"the task, created by calling its message type by name"`
 		terms
 	}
-	add := platform.Command(slot, "add", "adds a task", func(p *platform.Platform, a addition) {
+	add := platform.Command(slot, "add", "adds a task; a process can wait until the task is finished or refused", func(p *platform.Platform, a addition) {
 		if !p.Removed() {
+			d.waits.begin(p, d.line.state.Of(p).Arrivals+1)
 			d.line.add(p, a.Task, a.terms)
 		}
 	}).Adds().OnUse(func(u platform.Use) {
@@ -139,6 +141,7 @@ func installDispatcher(slot *platform.Slot, set *dispatcherSettings) {
 		}
 	})
 	d.declareForks(add)
+	d.declareWaits(add)
 	if set.Task == nil {
 		return
 	}
@@ -275,6 +278,7 @@ func (d *dispatcher) refuse(p *platform.Platform, j *job[platform.Message], reas
 	news := newsOf(p, j, 0)
 	news.Reason = reason
 	d.refused.Raise(p, news)
+	d.waits.end(p, j.Arrival, &news)
 }
 
 func newsOf(p *platform.Platform, j *job[platform.Message], responder sim.EntityID) taskNews {
@@ -300,7 +304,9 @@ func (d *dispatcher) receive(p *platform.Platform, r responderReport, birth plat
 	m.Last = r
 	if m.Busy && (r.Ended == m.Order || r.Gone) {
 		if r.Ended == m.Order && r.Finished {
-			d.finished.Raise(p, newsOf(p, &m.Job, r.Self.ID))
+			news := newsOf(p, &m.Job, r.Self.ID)
+			d.finished.Raise(p, news)
+			d.waits.end(p, m.Job.Arrival, &news)
 		} else {
 			d.returned.Raise(p, newsOf(p, &m.Job, r.Self.ID))
 			d.line.insert(p, &m.Job)

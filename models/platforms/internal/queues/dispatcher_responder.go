@@ -151,6 +151,8 @@ type responder struct {
 	state       platform.State[responderState]
 	dispatching *dispatching
 	assigned    platform.Signal[platform.Message]
+	// freed tells processes that the task of assigned has ended.
+	freed platform.Signal[sim.None]
 	// desks are the dispatchers of the task.
 	desks []*dispatcher
 	// only is the dispatcher if just one platform can dispatch the task, and otherwise nil.
@@ -176,7 +178,9 @@ func installResponder(slot *platform.Slot, set *responderSettings) {
 		dispatching:       dispatchingOf(slot),
 		assigned: platform.DefineSignal[platform.Message](slot, "assigned",
 			"it has been assigned a task; \"it\" is the task"),
+		freed: platform.NewSignal[sim.None](),
 	}
+	r.assigned.KeepUntil(r.freed)
 	platform.Attribute(slot, "busy", "", "whether it has a task",
 		func(p *platform.Platform) bool { return r.state.Of(p).Busy })
 	platform.Attribute(slot, "task", "", "its current or most recent task",
@@ -312,6 +316,7 @@ func (r *responder) end(p *platform.Platform, finished bool) {
 		return
 	}
 	state.Busy = false
+	r.freed.Raise(p, sim.None{})
 	r.report(p, state.Client, responderReport{Ended: state.Order.Number, Finished: finished})
 	if state.Client != state.Desk {
 		r.update(p)

@@ -162,6 +162,7 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 	request.WithdrawWith(t.withdraw)
 	platform.EndsLaterWith(request, "hold", t.signals[released], t.signals[refused], t.withdrawn)
 	request.WithdrawWith(t.withdrawUnlessHeld)
+	t.signals[granted].KeepUntil(t.signals[released])
 	t.signals[released].FailsIf(func(news *resourceNews) bool { return news.Reason != 0 })
 	slot.Later(func() {
 		t.tellsEarlyEnds = request.AwaitedWith("hold")
