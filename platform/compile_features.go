@@ -17,8 +17,11 @@ func (c *compiler) reportFeatures() {
 	c.usesIf(!w.instant && w.lookahead < defaultLookahead, feature.ShortLookahead)
 	c.usesIf(!c.doc.Section("lookahead").Exists(), feature.DefaultLookahead)
 	c.usesIf(c.stops, feature.Stop)
+	c.usesIf(w.machines != nil, feature.TimeShares)
 	for _, t := range append(slices.Clip(w.templates), c.services) {
 		c.usesIf(t.spawned, feature.Spawn)
+		c.usesIf(len(t.watchers) > 0 || len(t.watches) > 0, feature.Watcher)
+		c.usesIf(t.readsParent && len(t.glances) > 0, feature.ParentLook)
 		c.usesIf(len(t.processes) > 0, feature.Process)
 		c.usesIf(t != c.services && !slices.Equal(t.slots, t.startOrder), feature.SettingAfterEvents)
 		for _, r := range t.rules {
@@ -32,16 +35,21 @@ func (c *compiler) reportFeatures() {
 	}
 }
 
-// reportFeatures reports the part, the settings that are written, and the members that are named.
+// reportFeatures reports the part, and those of its settings, members and events that are used.
 func (s *Slot) reportFeatures() {
 	c := s.compiler
 	c.builder.Uses(s.part.Name)
 	c.usesIf(len(s.followed) > 0, feature.SettingOverTime)
+	c.usesIf(s.labelling != nil && s.Listed() > maxLabels, feature.ManyLabels)
 	for _, setting := range s.settings {
 		c.builder.Uses(s.part.Name + "." + setting.Key)
 	}
 	for _, m := range s.members {
 		c.usesIf(m.used, s.part.Name+"."+m.name)
+	}
+	hasAny := func(listeners []listener) bool { return len(listeners) > 0 }
+	for _, event := range s.signals {
+		c.usesIf(slices.ContainsFunc(event.listeners[:], hasAny), s.part.Name+"."+event.name)
 	}
 }
 

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/formats/sidefiles"
-	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -31,42 +31,14 @@ func (d *Document) Corrected(entry string) bool {
 	return applies
 }
 
-// excludeFileRules declares the corrections of readers whose files the scenario does not have. They
-// concern every model, even one that does not list them.
+// excludeFileRules reports the sorts of files that the scenario's parameters and tables have.
 func (l *loader) excludeFileRules(p *sim.Program) {
-	used := l.fileRules()
-	for _, v := range compat.FileRules() {
-		// A model with sections that lists a geographic correction knows best what it has read.
-		isLeftToModel := l.hasSections && v != ruleset.ParquetMetadata &&
-			slices.Contains(p.Model.Corrections, v.String())
-		if !isLeftToModel && !slices.Contains(used, v) {
-			p.Unaffected = append(slices.Clip(p.Unaffected), v.String())
-		}
-	}
-}
-
-// excludeTableRows declares that compat.TableRows cannot affect p, unless it has changed the reading
-// of a table. inInputs is set if it has changed that of the table of inputs.
-func (l *loader) excludeTableRows(p *sim.Program, inInputs bool) {
-	isAffected := inInputs || (l.hasSections && l.document.hasCorrectedTable)
+	hasParquet := strings.HasSuffix(l.inputsName(), ".parquet") || (l.hasSections && l.document.hasDescribedTable)
 	for _, table := range l.tables {
-		isAffected = isAffected || (table != nil && table.isCorrected)
+		hasParquet = hasParquet || (table != nil && table.isDescribed)
 	}
-	if !isAffected {
-		p.Unaffected = append(slices.Clip(p.Unaffected), compat.TableRows)
-	}
-}
-
-// fileRules returns the rule versions that can change how the scenario's tables and file parameters
-// are read.
-func (l *loader) fileRules() (used []ruleset.Version) {
-	hasDescribedTable := strings.HasSuffix(l.inputsName(), ".parquet") ||
-		(l.hasSections && l.document.hasDescribedTable)
-	for _, table := range l.tables {
-		hasDescribedTable = hasDescribedTable || (table != nil && table.isDescribed)
-	}
-	if hasDescribedTable {
-		used = append(used, ruleset.ParquetMetadata)
+	if hasParquet {
+		p.Uses(feature.Parquet)
 	}
 	for _, f := range l.fields {
 		if f.kind != fileField {
@@ -78,12 +50,21 @@ func (l *loader) fileRules() (used []ruleset.Version) {
 		}
 		switch grid := openField(file, nil); {
 		case grid == nil && (f.tag.Get("geo") != "" || isNamedAsMap(file.Name)):
-			used = append(used, ruleset.MapUnits, ruleset.OSMAreas, ruleset.RoadNetworks)
+			p.Uses(feature.Map)
 		case grid != nil && (!grid.IsText() || sidefiles.IsArchive(file.Data)):
-			used = append(used, ruleset.MapUnits)
+			p.Uses(feature.Heights)
 		}
 	}
-	return used
+}
+
+func (l *loader) excludeTableRows(p *sim.Program, inInputs bool) {
+	isAffected := inInputs || (l.hasSections && l.document.hasCorrectedTable)
+	for _, table := range l.tables {
+		isAffected = isAffected || (table != nil && table.isCorrected)
+	}
+	if isAffected {
+		p.Uses(feature.Totals)
+	}
 }
 
 // isNamedAsMap reports whether a file has the extension of features or roads.
@@ -107,7 +88,7 @@ func isCorrected(s source, entry string) bool {
 func (l *loader) reviewCorrections() {
 	const useLater = "use the program that started the run, or a later one"
 	if v := l.options.Rules; v > ruleset.Latest {
-		l.add(l.root.At, "model", faultf(useLater, "the run follows %v, which this program does not have", v))
+		l.add(l.root.At, "model", faultf(useLater, "the run follows rule version %d, which this program does not have", v))
 	}
 	model := l.scenario.Model
 	var asked map[string]bool

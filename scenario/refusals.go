@@ -4,7 +4,6 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/sim"
 )
@@ -29,7 +28,7 @@ func (l *loader) refuse(findings []placedWarning, p *sim.Program) {
 
 func (l *loader) isSpared() bool { return l.options.isSpared() }
 
-func (o Options) isSpared() bool { return o.Rules.OrLatest() < ruleset.Refusals }
+func (o Options) isSpared() bool { return o.Rules.IsSpared() }
 
 // IsSpared reports whether an earlier release has stored the run, so that no finding refuses it. It
 // is for simnode itself.

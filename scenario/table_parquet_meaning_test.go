@@ -8,8 +8,7 @@ import (
 	"testing"
 
 	"github.com/parquet-go/parquet-go"
-
-	"github.com/simnode/simnode/internal/base/ruleset"
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -102,7 +101,7 @@ func TestParquetMetadataThatCannotBeFollowedGetsAWarning(t *testing.T) {
 	}
 }
 
-func TestOnlyADescribedParquetTableIsAffectedByItsCorrection(t *testing.T) {
+func TestAParquetTableIsAFeatureOfItsScenario(t *testing.T) {
 	type params struct {
 		Rows []struct {
 			Seats int     `col:"seats" optional:"yes"`
@@ -124,9 +123,9 @@ func TestOnlyADescribedParquetTableIsAffectedByItsCorrection(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		isAffected := !slices.Contains(s.Program.Unaffected, ruleset.ParquetMetadata.String())
+		isAffected := slices.Contains(s.Program.Features, feature.Parquet)
 		if first != "{40 50}" || isAffected != (file != "frame.csv") {
-			t.Errorf("%s: got %s, and is unaffected by %q", file, first, s.Program.Unaffected)
+			t.Errorf("%s: got %s, and the features %q", file, first, s.Program.Features)
 		}
 	}
 }

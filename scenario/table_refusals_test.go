@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/base/ruleset"
-	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -58,7 +58,7 @@ func readSites(t *testing.T, name, content, more string, rules ruleset.Version) 
 		}
 		return siteReading{
 			rows:        strings.Join(cells, " "),
-			isCorrected: !slices.Contains(s.Program.Unaffected, compat.TableRows),
+			isCorrected: slices.Contains(s.Program.Features, feature.Totals),
 		}
 	}
 	whole, streamed := read("few"), read("many")

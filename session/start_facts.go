@@ -114,13 +114,8 @@ func (w *workspace) findCorrection(
 ) (s saved.Settings, work *saved.Uncorrected, _ error) {
 	d := w.dir
 	was, hasWork := d.StoredWork()
-	bundle, err := d.Bundle()
-	if err != nil {
-		return s, nil, err
-	}
-	corrections := scenario.BundledCorrections(bundle)
 	mayBeAffected := func(m sim.Model) bool {
-		return m.Name == d.Settings.Model && compat.MayAffect(was.Stored(m, corrections), m)
+		return m.Name == d.Settings.Model && was.Stored(m, nil).Edition(&sim.Program{Model: m}) < compat.Current
 	}
 	if !slices.ContainsFunc(w.Models, mayBeAffected) {
 		return d.Settings, nil, nil

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/usage"
 )
@@ -12,7 +11,7 @@ import (
 // refusal returns the error for the findings of a run that make its results wrong. It returns nil
 // if there are none, or if an earlier release has stored the run.
 func (p *Program) refusal(f *Final) error {
-	if f == nil || p.Rules.OrLatest() < ruleset.Refusals {
+	if f == nil || p.Rules.IsSpared() {
 		return nil
 	}
 	// The tasks of a team may have warned in any order.

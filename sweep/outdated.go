@@ -6,6 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/sim"
 )
@@ -20,12 +21,9 @@ type Review struct {
 	hasEnded  func() bool
 
 	// setups lets one point be set up at a time, since the workers need the memory. It guards
-	// verdicts and samples.
-	setups sync.Mutex
-	// verdicts holds the corrections that the rows with a stamp lack at a point.
-	verdicts map[stampAt][]string
-	// samples describes the samples of each point that has a verdict.
-	samples map[int]samples
+	// verdicts.
+	setups   sync.Mutex
+	verdicts map[stampAt]verdict
 
 	// carriesOver is set once a row has shown that a worker carries values from run to run.
 	carriesOver atomic.Bool
@@ -42,6 +40,13 @@ type stampAt struct {
 	point int
 }
 
+// verdict names the corrections that the rows with one stamp lack at one point.
+type verdict struct {
+	// lackedWithZero is for the rows in which samples finds a 0, and lacked for the others.
+	lacked, lackedWithZero []string
+	samples                samples
+}
+
 // NewReview returns a review for one ledger. Once ctx is done, it sets up no further point, and
 // takes every row for outdated that may be so.
 func (s *Sweep) NewReview(ctx context.Context) *Review {
@@ -49,8 +54,7 @@ func (s *Sweep) NewReview(ctx context.Context) *Review {
 		sweep:     s,
 		programAt: func(point int) *sim.Program { return s.programAt(ctx, point) },
 		hasEnded:  func() bool { return ctx.Err() != nil },
-		verdicts:  map[stampAt][]string{},
-		samples:   map[int]samples{},
+		verdicts:  map[stampAt]verdict{},
 		stamps:    map[string]stamp{},
 	}
 }
@@ -106,12 +110,13 @@ func (v *Review) IsOutdated(r Row) bool {
 	if r.At != nil && !slices.Equal(r.At, s.Template.Position(r.Point)) {
 		return true // The fit has not come to this point, or has placed it elsewhere.
 	}
-	lacked, isSure := v.lackedAt(stampAt{st, r.Point})
+	found, isSure := v.verdictAt(stampAt{st, r.Point})
 	if !isSure {
 		return true
 	}
-	if !st.hasUnlisted() && v.samplesAt(r.Point).mayHaveFalseZero(r) {
-		lacked = append(slices.Clip(lacked), compat.EmptySamples)
+	lacked := found.lacked
+	if len(found.lackedWithZero) > len(lacked) && found.samples.mayHaveFalseZero(r) {
+		lacked = found.lackedWithZero
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -123,32 +128,29 @@ func (v *Review) IsOutdated(r Row) bool {
 	return len(lacked) > 0
 }
 
-func (v *Review) lackedAt(at stampAt) (lacked []string, isSure bool) {
+func (v *Review) verdictAt(at stampAt) (_ verdict, isSure bool) {
 	v.setups.Lock()
 	defer v.setups.Unlock()
-	if lacked, isKnown := v.verdicts[at]; isKnown {
-		return lacked, true
+	if found, isKnown := v.verdicts[at]; isKnown {
+		return found, true
 	}
 	s := v.sweep
+	model := s.Template.Model
 	p := v.programAt(at.point)
 	if p == nil && v.hasEnded() {
-		return nil, false
+		return verdict{}, false
 	}
-	if p == nil { // Without a setup, any correction of the model may matter.
-		p = &sim.Program{Unaffected: []string{compat.TableRows}}
-		for _, rules := range compat.FileRules() {
-			p.Unaffected = append(p.Unaffected, rules.String())
-		}
+	if p == nil {
+		p = compat.WithoutSetup(model)
 	}
-	p.Model = s.Template.Model // Rows count the corrections of this model.
-	v.samples[at.point] = samplesOf(p)
-	stored := compat.Stored{
-		Corrections: at.corrections,
-		Rules:       at.rules,
-		Bundled:     p.Model.Corrections, // Each command that continues a sweep packs it anew.
-		IsRepeat:    at.isOwn,
-		IsFork:      s.fork != nil || s.Split != nil,
+	p.Model = model // Rows count the corrections of this model.
+	stored := at.stored(model)
+	if s.fork != nil || s.Split != nil {
+		stored.Features = []string{feature.Fork}
 	}
-	v.verdicts[at] = compat.Decide(stored, p).Corrections
-	return v.verdicts[at], true
+	found := verdict{lacked: compat.Decide(stored, p).Corrections, samples: samplesOf(p)}
+	stored.Features = append(stored.Features, feature.ZeroOfSample)
+	found.lackedWithZero = compat.Decide(stored, p).Corrections
+	v.verdicts[at] = found
+	return found, true
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/internal/formats/dataset"
 	"github.com/simnode/simnode/internal/formats/written"
+	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/summary"
 )
@@ -87,7 +88,7 @@ func (k *keeper) keep(ctx context.Context) error {
 
 // keepOnce copies the results, unless a mark in the ledger shows that they may be the new ones.
 func (k *keeper) keepOnce(ctx context.Context, corrections []string) error {
-	occasion := fingerprint(k.id, len(k.Template.Model.Corrections))
+	occasion := fingerprint(k.id, len(k.Template.Model.Corrections), compat.Current)
 	names, err := k.store.List(ctx, ledgerDir)
 	if err != nil {
 		return err

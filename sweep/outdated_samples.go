@@ -8,8 +8,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// A row without compat.EmptySamples has 0 for the mean, the extremes and the last value of a sample
-// that had no values. Whether a sample stays empty depends on the run, so each row is judged alone.
+// A row of a release before 1.4 has 0 for the mean, the extremes and the last value of a sample that
+// had no values. Whether a sample stays empty depends on the run, so each row is judged alone.
 
 // samples says which outputs of a point can be statistics of a sample.
 type samples struct {
@@ -33,13 +33,6 @@ func samplesOf(p *sim.Program) (s samples) {
 		s.isAnyResult = len(s.series) > 0 && p.ResultsInfo() == nil
 	}
 	return s
-}
-
-// samplesAt describes a point for which lackedAt has been sure.
-func (v *Review) samplesAt(point int) samples {
-	v.setups.Lock()
-	defer v.setups.Unlock()
-	return v.samples[point]
 }
 
 // mayHaveFalseZero reports whether some 0 in a row can stand for a statistic of no values.

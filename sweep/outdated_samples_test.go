@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/ruleset"
-	"github.com/simnode/simnode/internal/program/compat"
 )
 
 const rareRepairs = `model: platforms
@@ -20,7 +19,10 @@ platforms: [{template: site}]
 sweep: {replications: 12, outputs: [series.repair.mean, series.repair.min, series.repair.sum]}
 `
 
-// withFalseZeros makes the ledger in out that of a build without compat.EmptySamples.
+// countOf13 is the number of corrections that the model platforms has in release 1.3.
+const countOf13 = 32
+
+// withFalseZeros makes the ledger in out that of release 1.3.
 func withFalseZeros(t *testing.T, out string) {
 	t.Helper()
 	attribute(t, out, "a")
@@ -34,7 +36,8 @@ func withFalseZeros(t *testing.T, out string) {
 			var r Row
 			_, _, data, _ := decodeLine(line)
 			check(t, json.Unmarshal(data, &r))
-			r.Rules = ruleset.Spared
+			r.Rules = ruleset.Release13
+			r.Corrections = countOf13
 			for name, value := range r.Outputs {
 				if value == nil && strings.HasPrefix(name, seriesPrefix) {
 					r.Outputs[name] = 0.0
@@ -64,7 +67,7 @@ func TestTheMeanOfNoValuesIsMissingAlsoInAStoredSweep(t *testing.T) {
 	if _, p := ran(t, s, o); p.Reused != mean.N || pointsIn(t, o.Out) != want {
 		t.Errorf("%d runs had repairs, but after %+v the points are:\n%s", mean.N, p, pointsIn(t, o.Out))
 	}
-	wantTexts(t, "the notice", said, compat.EmptySamples)
+	wantTexts(t, "the notice", said, "the mean, least and greatest of no values")
 }
 
 func TestOnlyAZeroThatCanComeFromASampleOutdatesARow(t *testing.T) {

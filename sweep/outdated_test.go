@@ -29,7 +29,7 @@ sweep: {vary: {params.gap: [0 s, 1 ms]}, `+section+"}\n"), 0o600))
 	return s
 }
 
-// beforePromptStop makes the ledger in out that of a build without PromptStop. The runs of the
+// beforePromptStop makes the ledger in out that of a build just before release 1.2. The runs of the
 // first point get a wrong mean, and its second run fails if fails is set.
 func beforePromptStop(t *testing.T, out string, fails bool) {
 	t.Helper()
@@ -44,7 +44,8 @@ func beforePromptStop(t *testing.T, out string, fails bool) {
 			var r Row
 			_, _, data, _ := decodeLine(line)
 			check(t, json.Unmarshal(data, &r))
-			r.Rules = ruleset.PromptStop - 1
+			r.Rules = ruleset.ExactSums
+			r.Corrections = 26
 			if r.Point == 0 {
 				r.Outputs["x.mean"] = 99.0
 			}
@@ -91,7 +92,8 @@ func TestAffectedRunsAreComputedAgainOnceAndTheirResultsKept(t *testing.T) {
 	if len(kept) != 1 || pointsIn(t, kept[0]) != before {
 		t.Fatalf("the earlier results are not kept in %q", kept)
 	}
-	if len(said) != 1 || said[0] != computedAgain([]string{ruleset.PromptStop.String()}, kept[0]) {
+	lacked := []string{"time after stop() with lookahead 0"}
+	if len(said) != 1 || said[0] != computedAgain(lacked, kept[0]) {
 		t.Errorf("said %q", said)
 	}
 }
@@ -135,7 +137,9 @@ func TestASweepKeepsItsSumsAndIsSparedRefusals(t *testing.T) {
 	}{
 		{Row{}, ruleset.ExactSums - 1},
 		{Row{Rules: ruleset.Spared, RoundedSums: true}, ruleset.ExactSums - 1},
-		{Row{Rules: ruleset.QueueTies}, ruleset.Spared},
+		{Row{Rules: ruleset.Release12}, ruleset.Release13},
+		{Row{Rules: ruleset.Release14}, ruleset.Release14},
+		{Row{Rules: ruleset.Spared}, ruleset.Spared},
 		{Row{Rules: ruleset.Latest}, ruleset.Latest},
 	} {
 		followed := s.Following(c.row)

@@ -50,7 +50,7 @@ func (p *outputStore) hasOnlySparedRows(ctx context.Context, id string) bool {
 			continue
 		}
 		if row, found := p.firstSuccess(ctx, name); found {
-			if row.ruleVersion() >= ruleset.Refusals {
+			if !row.ruleVersion().IsSpared() {
 				return false
 			}
 			spared[buildOf(name)] = true
@@ -70,7 +70,7 @@ func (s *Sweep) checkLostFork() error {
 	}
 	err := usage.Errorf("%w, but %s describes forks: add --from %s, or remove as_run.from there",
 		errLostFork, s.Spec.Name, usage.Quote(from))
-	if s.rules() >= ruleset.Refusals {
+	if !s.rules().IsSpared() {
 		return err
 	}
 	line := warning.Mark(warning.Refused, "--from", err.Error())

@@ -10,6 +10,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/base/version"
+	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -20,22 +21,19 @@ import (
 type stamp struct {
 	corrections int
 	rules       ruleset.Version
-	// isOwn is set if this build has computed the row.
-	isOwn bool
 }
 
-func (r Row) stamp() stamp {
-	return stamp{r.Corrections, r.ruleVersion(), r.Build == version.Build()}
+func (r Row) stamp() stamp { return stamp{r.Corrections, r.ruleVersion()} }
+
+// stored describes rows with the stamp, whose model is m, to package compat.
+func (st stamp) stored(m sim.Model) compat.Stored {
+	// Each command that continues a sweep packs it anew.
+	return compat.Stored{Corrections: st.corrections, Rules: st.rules, Bundled: m.Corrections}
 }
 
-// isCurrent reports whether rows with the stamp lack no correction of a model.
+// isCurrent reports whether rows with the stamp lack no correction, whatever their scenario uses.
 func (st stamp) isCurrent(m sim.Model) bool {
-	return st.corrections >= len(m.Corrections) && st.hasUnlisted()
-}
-
-// hasUnlisted reports whether rows with the stamp have the corrections that concern every model.
-func (st stamp) hasUnlisted() bool {
-	return st.rules > ruleset.Spared || (st.rules == ruleset.Spared && st.isOwn)
+	return st.rules >= ruleset.Spared && st.corrections >= len(m.Corrections)
 }
 
 // ruleVersion returns the rule version whose corrections a successful row has.
@@ -54,7 +52,8 @@ func (s *Sweep) roundsSums() bool { return s.rules() < ruleset.ExactSums }
 // Following returns the sweep that continues from a successful stored row. It has the row's kind of
 // sums, and is spared the refusals if the row was.
 func (s *Sweep) Following(row Row) *Sweep {
-	rules := min(s.rules(), max(row.ruleVersion(), ruleset.Spared))
+	// Keeping the version of release 1.4 keeps the keys and the states of its runs' checkpoints.
+	rules := min(s.rules(), max(row.ruleVersion(), ruleset.Release13))
 	if row.hasRoundedSums() {
 		rules = min(rules, ruleset.ExactSums-1)
 	}

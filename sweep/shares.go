@@ -40,7 +40,7 @@ func (s *Sweep) skipUnreadShares(described *sim.ResultsInfo) {
 
 // isShare tells the shares from the results of a Go model that has chosen the same names.
 func (s *Sweep) isShare(output string) bool {
-	return timeshares.IsShare(output) && slices.Contains(s.Template.Model.Corrections, compat.TimeShares)
+	return timeshares.IsShare(output) && compat.IsPlatforms(s.Template.Model)
 }
 
 // names reports whether the sweep names an output, by itself or with all shares.

@@ -33,7 +33,7 @@ func (d *Dir) StoredWork() (sample *spotcheck.Sample, hasWork bool) {
 	switch {
 	case d.Finished() || s.Pending != "":
 		return new(spotcheck.Sample), true // an early release
-	case s.Corrected != "" || s.Rules > ruleset.Spared:
+	case s.Rules >= ruleset.Spared:
 		return nil, false
 	}
 	return &spotcheck.Sample{Rules: s.Rules}, false

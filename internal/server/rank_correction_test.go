@@ -12,12 +12,15 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
+// ofSimnode returns a correction of simnode that concerns every scenario of a model that lists it.
+func ofSimnode() string { return compat.Counted("traffic")[0] }
+
 // correct gives the models of the ranks that start from now on a further correction of simnode.
 func (r *ranked) correct() {
 	r.options.Models = slices.Clone(r.options.Models)
 	for i := range r.options.Models {
 		m := &r.options.Models[i]
-		m.Corrections = append(slices.Clip(m.Corrections), compat.MAIFI)
+		m.Corrections = append(slices.Clip(m.Corrections), ofSimnode())
 	}
 }
 
@@ -26,7 +29,7 @@ func (r *ranked) repeatLine(name string) string {
 	r.Helper()
 	k := r.ranks[name]
 	eventually(r, "the end of rank "+name, k.ended)
-	if k.err != nil || !strings.Contains(k.summary.Corrected, compat.MAIFI) {
+	if k.err != nil || !strings.Contains(k.summary.Corrected, ofSimnode()) {
 		r.Fatalf("got %+v (%v), want a line with the correction", k.summary, k.err)
 	}
 	line := k.summary.Corrected

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/sweep"
 )
@@ -33,7 +32,7 @@ func TestASweepComputesItsOutdatedRunsAgainAndKeepsThem(t *testing.T) {
 	out := t.TempDir()
 	s, err := g.job.SweepResults(g.ctx, out)
 	g.check(err)
-	if s.Runs != 4 || !strings.Contains(s.Corrected, ruleset.QueueTies.String()) {
+	if s.Runs != 4 || !strings.Contains(s.Corrected, ofSimnode()) {
 		t.Errorf("got %+v", s)
 	}
 	for name, hasOldRun := range map[string]bool{sweep.OutdatedFile: true, "tidy.csv": false} {

@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/internal/formats/dataset"
@@ -39,7 +38,7 @@ func turnstile() sim.Model {
 		Leaks bool `default:"false"`
 	}
 	earlierRuns := 0.0
-	corrections := []string{ruleset.QueueTies.String()} // It outdates a row without a stamp.
+	corrections := []string{ofSimnode()} // It outdates a row without a stamp.
 	return sim.Define(sim.Model{Name: "turnstile", Version: 1, Corrections: corrections}, func(b *sim.Builder, p *params) error {
 		b.SetEnd(sim.Time(sim.Second))
 		kind, drawn := sim.DefineKind[probeState](b, "die", ""), sim.DefineSample(b, "drawn", "1", "")

@@ -47,7 +47,7 @@ func Model() sim.Model {
 		Titles:  resultTitles(),
 		Version: 1,
 
-		Corrections: []string{compat.GaugeExtremes, compat.ForkWaits},
+		Corrections: compat.Counted("airspace"),
 	}, setup)
 }
 

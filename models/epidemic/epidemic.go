@@ -36,7 +36,7 @@ func Model() sim.Model {
 		Titles:  resultTitles(),
 		Version: 1,
 
-		Corrections: []string{compat.GaugeExtremes, compat.ForkWaits},
+		Corrections: compat.Counted("epidemic"),
 	}, setup)
 }
 

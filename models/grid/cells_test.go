@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/simnode/simnode/internal/program/compat"
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/models/internal/modeltest"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -39,7 +39,7 @@ func TestAZeroIsAZeroAndAnEmptyCellIsTheParameter(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := slices.Contains(compat.Since(s.Program, 0), compat.ZerosOfLines); got != (c.cell == "0") {
+		if got := slices.Contains(s.Program.Features, feature.ZeroInLines); got != (c.cell == "0") {
 			t.Errorf("%s %q: the correction applies: %t", c.column, c.cell, got)
 		}
 	}

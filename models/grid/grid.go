@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/sim"
 )
@@ -26,7 +27,7 @@ func Model() sim.Model {
 		Titles:  resultTitles(),
 		Version: 1,
 
-		Corrections: []string{compat.GaugeExtremes, compat.ForkWaits, compat.ZerosOfLines, compat.MAIFI},
+		Corrections: compat.Counted("grid"),
 	}, setup)
 }
 
@@ -62,13 +63,13 @@ func setup(b *sim.Builder, p *Params) error {
 	}
 	b.AllowSpeculation()
 	b.SetReusable()
-	if !p.anyLine(p.hasDecidingZero) {
-		b.UnaffectedBy(compat.ZerosOfLines)
+	if p.anyLine(p.hasDecidingZero) {
+		b.Uses(feature.ZeroInLines)
 	}
 	if len(p.Sources) > 0 {
+		b.Uses(feature.Feeders)
 		return new(distribution).setUp(b, p)
 	}
-	b.UnaffectedBy(compat.MAIFI)
 	if p.Units == nil {
 		return sim.BadParam("params.units", "it is empty: give a table of generating units")
 	}

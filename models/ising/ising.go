@@ -18,7 +18,7 @@ func Model() sim.Model {
 		Titles:  resultTitles(),
 		Version: 1,
 
-		Corrections: []string{compat.ForkWaits},
+		Corrections: compat.Counted("ising"),
 	}, setup)
 }
 

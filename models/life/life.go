@@ -43,7 +43,7 @@ func Model() sim.Model {
 		Titles:  resultTitles(),
 		Version: 1,
 
-		Corrections: []string{compat.GaugeExtremes},
+		Corrections: compat.Counted("life"),
 	}, setup)
 }
 

@@ -6,7 +6,6 @@ package platforms
 import (
 	"slices"
 
-	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/models/platforms/internal/basics"
 	"github.com/simnode/simnode/models/platforms/internal/driving"
@@ -73,42 +72,9 @@ func Model(own ...platform.Part) sim.Model {
 		Check:  "Scenarios reproduce those answers within their confidence intervals, and detections match a brute-force search.",
 		Limits: "At most 10 million platforms at the start, and 62 templates, each with at most 32 parts, 64 variables " +
 			"and 64 rules.",
-		Titles:  resultTitles(),
-		Version: 1,
-		Corrections: append([]string{
-			compat.AreaSides,
-			compat.Detours,
-			compat.TrackGaps,
-			compat.CompetingEffectors,
-			compat.LastRewards,
-			compat.Log10,
-			compat.GaugeExtremes,
-			compat.TerrainSystems,
-			compat.FeaturesOnAPlane,
-			compat.ForkWaits,
-			compat.GlobalSensors,
-			compat.ResourceSteps,
-			compat.LostRequests,
-			compat.FirstLookahead,
-			compat.Bearings,
-			compat.SettingSteps,
-			ruleset.RoadNetworks.String(),
-			ruleset.OSMAreas.String(),
-			ruleset.MapUnits.String(),
-			ruleset.GatesAndNames.String(),
-			compat.CountPeriods,
-			compat.WaitsAtHome,
-			compat.RosterGaps,
-			ruleset.ParquetMetadata.String(),
-			compat.ManyLabels,
-			compat.TimeShares,
-			ruleset.QueueTies.String(),
-			ruleset.PromptStop.String(),
-			ruleset.BirthOrder.String(),
-			ruleset.CutHolds.String(),
-			ruleset.NamesInLoops.String(),
-			compat.LateTracks,
-		}, compat.SinceRelease13()...),
+		Titles:      resultTitles(),
+		Version:     1,
+		Corrections: compat.Counted("platforms"),
 	}, slices.Concat(Parts(), own)...)
 }
 

@@ -89,7 +89,7 @@ func TestAClosedNetworkMustStateItsTransit(t *testing.T) {
 	if _, err := scenario.Load("queue-mm1", o); !strings.Contains(fmt.Sprint(err), `"transit: 0 s"`) {
 		t.Errorf("got the error %v", err)
 	}
-	o.Rules = ruleset.Refusals - 1
+	o.Rules = ruleset.Spared
 	if _, err := scenario.Load("queue-mm1", o); err != nil {
 		t.Errorf("a stored run is refused: %v", err)
 	}

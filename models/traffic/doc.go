@@ -6,7 +6,6 @@
 package traffic
 
 import (
-	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/sim"
 )
@@ -26,6 +25,6 @@ func Model() sim.Model {
 		Titles:  resultTitles(),
 		Version: 1,
 
-		Corrections: []string{compat.DoubledRoads, ruleset.TrafficMaps.String()},
+		Corrections: compat.Counted("traffic"),
 	}, setup)
 }

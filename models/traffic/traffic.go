@@ -4,8 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/internal/base/ruleset"
-	"github.com/simnode/simnode/internal/program/compat"
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -99,11 +98,7 @@ func setup(b *sim.Builder, p *Params) error {
 			return err
 		}
 		p = tables
-	} else {
-		b.UnaffectedBy(ruleset.TrafficMaps.String())
-	}
-	if len(p.Roads) == 0 {
-		b.UnaffectedBy(compat.DoubledRoads)
+		b.Uses(feature.Map)
 	}
 	r, err := newRoads(b, p)
 	if err != nil {

@@ -6,7 +6,7 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/base/ruleset"
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/sim"
 )
@@ -52,7 +52,7 @@ func Model() sim.Model {
 		Titles:  resultTitles(),
 		Version: 1,
 
-		Corrections: []string{compat.TerrainSystems, ruleset.MapUnits.String()},
+		Corrections: compat.Counted("wildfire"),
 	}, setup)
 }
 
@@ -91,8 +91,7 @@ func setup(b *sim.Builder, p *Params) (err error) {
 			Rows:    cells.Height,
 			Height:  f.terrain.AtPosition,
 		})
-	} else {
-		b.UnaffectedBy(compat.TerrainSystems)
+		b.Uses(feature.Heights)
 	}
 	b.AllowSpeculation()
 	b.SetSteps(sim.Minute, sim.AllAtOnce)

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/feature"
+	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/internal/protocol/control"
@@ -409,9 +411,8 @@ func TestTheAdviceAboutACheckpointWithoutADescriptionArrives(t *testing.T) {
 	t.Parallel()
 	// The stored run would be computed again for its roads, and then need no checkpoint.
 	spare := func(b *sim.Builder) {
-		for _, rule := range compat.FileRules() {
-			b.UnaffectedBy(rule.String())
-		}
+		old := compat.Stored{Rules: ruleset.Original}
+		b.UnaffectedBy(compat.Decide(old, &sim.Program{Features: []string{feature.Map}}).Corrections...)
 	}
 	corrected := func(m sim.Model) sim.Model {
 		m.Corrections = []string{"so that the spot check lets it pass"}

@@ -16,9 +16,12 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
+// ofSimnode returns a correction of simnode that concerns every scenario of a model that lists it.
+func ofSimnode() string { return compat.Counted("traffic")[0] }
+
 // correctedCoop has two eggs a minute, by a correction that counts as simnode's.
 func correctedCoop() sim.Model {
-	return coop{bonus: 1, corrections: []string{compat.QueueLookahead}}.model()
+	return coop{bonus: 1, corrections: []string{ofSimnode()}}.model()
 }
 
 // start starts a run of a model in the project's run directory, and collects its messages.
@@ -57,7 +60,7 @@ func (p project) wantRepeat(o session.Options) string {
 		p.Errorf("got %s with the warnings %q, want %s", outcomeOf(got), got.Warnings, outcomeOf(want))
 	}
 	kept := p.path("data/" + compat.KeptFolder)
-	if !strings.Contains(got.Corrected, compat.QueueLookahead) || !strings.HasSuffix(got.Corrected, kept) {
+	if !strings.Contains(got.Corrected, ofSimnode()) || !strings.HasSuffix(got.Corrected, kept) {
 		p.Errorf("got %q, want the correction and %s", got.Corrected, kept)
 	}
 	if all, _ := filepath.Glob(kept + "*"); len(all) != 1 {
@@ -92,7 +95,7 @@ func TestAnAffectedRunKeepsItsOldResultsAndEndsLikeANewRun(t *testing.T) {
 			p := newCoop(t, runFresh(coop{}.model(), "end="+c.first))
 			old, err := os.ReadFile(p.path("out/" + summary.File))
 			check(t, err)
-			if said := p.wantRepeat(c.options(p)); strings.Count(said, compat.QueueLookahead) != 1 {
+			if said := p.wantRepeat(c.options(p)); strings.Count(said, ofSimnode()) != 1 {
 				t.Errorf("got %q, want one line with the correction", said)
 			}
 			kept, err := os.ReadFile(p.path("data/" + compat.KeptFolder + "/results/" + summary.File))
@@ -153,8 +156,7 @@ func TestAnAffectedRunIsNeitherForkedNorReplayed(t *testing.T) {
 func correctedTwin(o session.Options) session.Options {
 	all := slices.Clone(o.Models)
 	for i := range all {
-		// The scenario has not declared this correction of another model harmless.
-		all[i].Corrections = append(slices.Clip(all[i].Corrections), compat.MAIFI)
+		all[i].Corrections = append(slices.Clip(all[i].Corrections), ofSimnode())
 	}
 	return session.Options{Models: all, Data: o.Data}
 }
@@ -182,7 +184,7 @@ func TestAnAffectedRunWhoseJournalHasRolledOverContinuesAndSaysSo(t *testing.T) 
 	got, want := finish(t, run), unrolled(t)
 	s, _ := run.Wait(t.Context())
 	said := strings.Join(s.Warnings, "\n")
-	if got != want || strings.Count(said, compat.MAIFI) != 1 || !strings.Contains(said, "cannot be computed again") {
+	if got != want || strings.Count(said, ofSimnode()) != 1 || !strings.Contains(said, "cannot be computed again") {
 		t.Errorf("got %s and the warnings %q, want %s and one that names the correction", got, said, want)
 	}
 	if _, err := os.Stat(filepath.Join(o.Data, compat.KeptFolder)); err == nil || s.Corrected != "" {

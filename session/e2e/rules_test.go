@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/run/plan"
+	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/internal/server"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/scenario"
@@ -69,20 +70,20 @@ type releasedRun struct {
 	digest            string
 	// result is a part of the results, where the digest does not depend on the rules.
 	result string
-	// lacks is 0 if the latest rules give the same.
-	lacks ruleset.Version
+	// isAffected is set unless the latest rules give the same.
+	isAffected bool
 }
 
 func releasedRuns() []releasedRun {
 	return []releasedRun{
-		{"a9e026a", "terrain", "bbe4b3771c87ef78", `"mean":259,`, ruleset.MapUnits},
-		{"a9e026a", "wildfire", "dd2a9382a8c3be35", "", ruleset.MapUnits},
-		{"a9e026a", "island", "1f696424f3bdec3e", `"mean":1,`, ruleset.OSMAreas},
-		{"a9e026a", "ties", "950138ef28405843", "", ruleset.RouteTies},
-		{"a9e026a", "walk", "0bfa92453533a74d", "", ruleset.RoadNetworks},
-		{"5e4d374", "terrain", "bbe4b3771c87ef78", `"mean":0,`, 0},
-		{"5e4d374", "walk", "d5806e2dcde4b4e6", "", 0},
-		{"5e4d374", "traffic", "692b81ee4868af1d", "", ruleset.TrafficMaps},
+		{"a9e026a", "terrain", "bbe4b3771c87ef78", `"mean":259,`, true},
+		{"a9e026a", "wildfire", "dd2a9382a8c3be35", "", true},
+		{"a9e026a", "island", "1f696424f3bdec3e", `"mean":1,`, true},
+		{"a9e026a", "ties", "950138ef28405843", "", true},
+		{"a9e026a", "walk", "0bfa92453533a74d", "", true},
+		{"5e4d374", "terrain", "bbe4b3771c87ef78", `"mean":0,`, false},
+		{"5e4d374", "walk", "d5806e2dcde4b4e6", "", false},
+		{"5e4d374", "traffic", "692b81ee4868af1d", "", true},
 	}
 }
 
@@ -99,7 +100,7 @@ func (r releasedRun) expect(t *testing.T, run session.Run) {
 	t.Helper()
 	s, err := run.Wait(t.Context())
 	check(t, err)
-	if r.lacks == 0 {
+	if !r.isAffected {
 		if !r.endsAs(s) || s.Corrected != "" {
 			t.Errorf("got %s, %s and the line %q, want %+v", s.Digest, s.Results, s.Corrected, r)
 		}
@@ -128,16 +129,16 @@ func TestStoredRunsAreAffectedOnlyIfNewRunsEndOtherwise(t *testing.T) {
 			o := session.Options{Models: modelsWithWalk(), File: r.file(), Record: "off"}
 			fresh, err := session.Start(t.Context(), o).Wait(t.Context())
 			check(t, err)
-			if r.endsAs(fresh) != (r.lacks == 0) {
+			if r.endsAs(fresh) == r.isAffected {
 				t.Errorf("a new run gives %s and %s", fresh.Digest, fresh.Results)
 			}
 			s, err := scenario.Load(r.file(), scenario.Options{Models: modelsWithWalk()})
 			check(t, err)
 			was := compat.Stored{Corrections: len(s.Program.Model.Corrections), Rules: ruleset.Original}
 			if r.release == "5e4d374" {
-				was.Rules = ruleset.RoadNetworks
+				was.Rules = ruleset.Release5e4d374
 			}
-			if d := compat.Decide(was, s.Program); (d.Action == compat.Continue) != (r.lacks == 0) {
+			if d := compat.Decide(was, s.Program); (d.Action == compat.Continue) == r.isAffected {
 				t.Errorf("got %+v", d)
 			}
 			from := copyOfReleased(t, "archive/"+r.name())
@@ -177,8 +178,10 @@ func TestAJobsRecordTellsItsRuleVersion(t *testing.T) {
 	}{
 		{control.Job{}, 0},
 		{control.Job{Checkpoints: saved}, ruleset.Original},
-		{control.Job{Checkpoints: saved, Sample: `{"model":"walk"}`}, ruleset.RoadNetworks},
+		{control.Job{Checkpoints: saved, Sample: `{"model":"walk"}`}, ruleset.Release5e4d374},
 		{control.Job{Checkpoints: saved, Sample: `{"model":"walk","rules":1}`}, ruleset.Original},
+		{control.Job{Spec: control.Spec{Rules: ruleset.Release13}, Sample: spotcheck.Encode(spotcheck.ForRepeat("why"))},
+			ruleset.Spared},
 	} {
 		if got := plan.SpecOf(&c.job).Rules; got != c.want {
 			t.Errorf("with the sample %q: got %v, want %v", c.job.Sample, got, c.want)
@@ -203,17 +206,7 @@ func TestOnlyWhatBeganWithoutExactSumsLacksThem(t *testing.T) {
 	// The remaining runs of this sweep get the corrections of its model, but keep their sums.
 	s, err := sweep.Load(t.Context(), sweep.Spec{Name: releasedRuns()[0].file()}, models.All())
 	check(t, err)
-	if got := s.Following(sweep.Row{Rules: ruleset.RoadNetworks}).Spec.Rules; got != earlier {
+	if got := s.Following(sweep.Row{Rules: ruleset.Release5e4d374}).Spec.Rules; got != earlier {
 		t.Errorf("the sweep continues with %v, want %v", got, earlier)
-	}
-}
-
-func TestEveryCorrectionOfABuiltInModelCountsAsSimnodes(t *testing.T) {
-	for _, m := range models.All() {
-		for _, entry := range m.Corrections {
-			if !compat.IsOfSimnode(entry) {
-				t.Errorf("model %s: add %q to sinceRelease13 in internal/program/compat", m.Name, entry)
-			}
-		}
 	}
 }

@@ -1,26 +1,29 @@
 package ruleset
 
 import (
-	"strings"
+	"slices"
 	"testing"
 )
 
-func TestVersionsKeepTheirNumbersAndHaveNames(t *testing.T) {
-	all := []Version{Original, RouteTies, MapUnits, OSMAreas, RoadNetworks, TrafficMaps, GatesAndNames,
-		ParquetMetadata, ExactSums, QueueTies, PromptStop, BirthOrder, CutHolds, NamesInLoops, Refusals}
-	for i, v := range all {
-		if int(v) != i+1 || v != Original && strings.HasPrefix(v.String(), "rule version") {
-			t.Errorf("%v has the number %d, want %d and a name", v, uint8(v), i+1)
-		}
+func TestVersionsKeepTheirNumbers(t *testing.T) {
+	got := []Version{Original, Release5e4d374, Release10, Release11, ExactSums, Release12, Release13,
+		Release14, Release15, Latest}
+	if want := []Version{1, 5, 7, 8, 9, 11, 14, 15, 16, 17}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
-	if Latest != all[len(all)-1] {
-		t.Errorf("the latest version is %v", Latest)
+}
+
+func TestOnlyTheWorkOfEarlierReleasesIsSpared(t *testing.T) {
+	for v, want := range map[Version]bool{0: false, Original: true, Release14: true, Spared: true, Latest: false} {
+		if v.IsSpared() != want {
+			t.Errorf("version %d is spared: %t", v, !want)
+		}
 	}
 }
 
 func TestANamedVersionPrevailsOverTheMarkOfARelease(t *testing.T) {
-	got := [3]Version{OfStored(TrafficMaps, true), OfStored(0, true), OfStored(0, false)}
-	if want := [3]Version{TrafficMaps, RoadNetworks, Original}; got != want {
+	got := [3]Version{OfStored(Release11, true), OfStored(0, true), OfStored(0, false)}
+	if want := [3]Version{Release11, Release5e4d374, Original}; got != want {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }

@@ -37,7 +37,8 @@ func (s *State) correct(c *Correct) error {
 	if c.Sample != "" {
 		j.dropCheckpoints()
 		j.Sample = c.Sample
-		j.Spec.Rules = max(j.Spec.Rules, ruleset.Spared)
+		// Stored logs must give the same state, so only the sample has a later release's version.
+		j.Spec.Rules = max(j.Spec.Rules, ruleset.Release13)
 		j.Team.Account.Done = 0
 		j.Team.Account.Delayed = true // the work so far is done twice
 	}

@@ -18,7 +18,7 @@ func TestACorrectedJobGetsANewEpochWithTheRegionsThatItAllows(t *testing.T) {
 		if regions := j.regionsAfterLoss([]Node{{Name: "a", Workers: 2}}); !j.Waiting() || regions != 1 {
 			t.Errorf("got %d regions for %+v, want a waiting job with one", regions, j)
 		}
-		isRepeat := j.Newest() == nil && j.Sample == "repeat" && j.Spec.Rules == ruleset.Spared
+		isRepeat := j.Newest() == nil && j.Sample == "repeat" && j.Spec.Rules == ruleset.Release13
 		isKept := j.Newest() != nil && j.Sample == "old" && j.Spec.Rules == 0
 		if isRepeat != (sample != "") || isKept != (sample == "") {
 			t.Errorf("with the sample %q: got %+v", sample, j)

@@ -16,11 +16,12 @@ import (
 )
 
 // SpecOf returns the settings with which a job is set up: its Spec, with the rule version that it
-// began with. It uses only the replicated state, so that all members get the same version.
+// began with, or else began again with. It uses only the replicated state, so that all members get
+// the same version.
 func SpecOf(job *control.Job) control.Spec {
 	spec := job.Spec
 	sample, _ := spotcheck.Decode[spotcheck.Sample](job.Sample) // The spot check reports the error.
-	spec.Rules = cmp.Or(spec.Rules, sample.RuleVersion(), rulesWithoutSample(job))
+	spec.Rules = cmp.Or(max(spec.Rules, sample.RuleVersion()), rulesWithoutSample(job))
 	return spec
 }
 
@@ -31,7 +32,7 @@ func rulesWithoutSample(job *control.Job) ruleset.Version {
 	case hasRun: // Since release 5e4d374, a job logs its sample before its first event.
 		return ruleset.Original
 	case job.From != nil: // An earlier release has queued the job, to continue an archived run.
-		return ruleset.RoadNetworks
+		return ruleset.Release5e4d374
 	}
 	return 0
 }
@@ -76,7 +77,7 @@ func (l Loader) Unpack(ctx context.Context, d *saved.Dir) (*Plan, error) {
 	d.FindRules()
 	name := d.Settings.Name
 	spec := d.Settings.Spec()
-	spec.Rules = cmp.Or(spec.Rules, ruleset.Spared) // An early release has stored no work.
+	spec.Rules = cmp.Or(spec.Rules, ruleset.Release13) // An early release has stored no work.
 	from := Unpacker{d.Tables(), l.Paging}
 	options := overrides(l.Models, spec)
 	options.Keep, options.Team = l.Keep, l.Team

@@ -13,7 +13,6 @@ import (
 
 	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/base/oserror"
-	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/reading/paramstruct"
 	"github.com/simnode/simnode/node"
@@ -85,7 +84,7 @@ func (o *original) admit(p *sim.Program, now shape) error {
 // wrong. It returns nil if there are none, or if an earlier release has stored the work.
 func refusal(p *sim.Program, findings []string) error {
 	texts := warning.Refusals(findings)
-	if len(texts) == 0 || p.Rules.OrLatest() < ruleset.Refusals {
+	if len(texts) == 0 || p.Rules.IsSpared() {
 		return nil
 	}
 	return usage.Errorf("%s", strings.Join(texts, "\n"))

@@ -1,13 +1,16 @@
 package spotcheck
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 
+	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/program/arithmetic"
+	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
@@ -69,6 +72,7 @@ const Variable = "SIMNODE_CLIENT"
 // has asked for a sample.
 func NewClient(m sim.Model, start *Start) *Client {
 	c := &Client{Sample: *identify(m), Sampled: start != nil}
+	c.Sample.Rules = ruleset.Latest
 	if start != nil {
 		c.Sample.Start = *start
 		c.Sample.Series = nil // a submission has little room
@@ -93,6 +97,7 @@ func (sc *Scenario) CheckClient(ctx context.Context, c *Client) error {
 	if !c.NeedsRepeat(m) || sc.NoRoom != nil {
 		return nil
 	}
+	isCorrected := c.lacksCorrection(sc.Program)
 	end := sc.end()
 	was := c.Sample.Start
 	was.End = sc.Program.End // the job's own settings count, whatever the client has sent
@@ -102,7 +107,17 @@ func (sc *Scenario) CheckClient(ctx context.Context, c *Client) error {
 	} else if err != nil {
 		return err
 	}
-	return c.compare(again, m, end)
+	if err := c.compare(again, m, end); !isCorrected {
+		return err
+	}
+	return nil
+}
+
+// lacksCorrection reports whether simnode has corrected the results of p since the client's release.
+func (c *Client) lacksCorrection(p *sim.Program) bool {
+	rules := cmp.Or(c.Sample.Rules, ruleset.Release14) // The count tells of earlier releases.
+	stored := compat.Stored{Corrections: c.Sample.Corrections, Rules: rules}
+	return compat.Decide(stored, p).Action != compat.Continue
 }
 
 // Build returns the client's build, or nil for a nil client.

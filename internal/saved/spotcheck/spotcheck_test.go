@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -60,10 +59,6 @@ func program(t *testing.T, e edit, end sim.Time) *sim.Program {
 	p, err := sim.NewProgram(model, model.NewParams(), sim.Space{}, 1, end)
 	if err != nil {
 		t.Fatal(err)
-	}
-	p.Unaffected = append(p.Unaffected, compat.TableRows)
-	for _, v := range compat.FileRules() { // as for a scenario without files
-		p.Unaffected = append(p.Unaffected, v.String())
 	}
 	return p
 }

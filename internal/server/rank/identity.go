@@ -68,7 +68,7 @@ func (s *store) matchLaterEnd(run *saved.Settings, bundle []byte) error {
 // checkStoredHash is CheckStored, unless a correction may have changed the setup since an earlier
 // release began the run.
 func checkStoredHash(p *plan.Plan, run *saved.Settings, bundle []byte) error {
-	if run.Rules <= ruleset.Spared && p.IsAffected(&spotcheck.Sample{Rules: run.Rules}) {
+	if run.Rules < ruleset.Spared && p.IsAffected(&spotcheck.Sample{Rules: run.Rules}) {
 		return nil
 	}
 	return p.CheckStored(run.Identity(bundle))

@@ -119,7 +119,9 @@ func openStore(ctx context.Context, c Config, p *plan.Plan, out string, r turns.
 		settings: p.Saved(saved.Policy{}).Settings, until: p.Program.End,
 		model: p.Program.Model, request: r, attempt: attempts.FromContext(ctx),
 	}
-	s.uses = &sim.Program{Model: p.Model, Series: p.Program.Series, Unaffected: p.Program.Unaffected}
+	s.uses = &sim.Program{
+		Model: p.Model, Series: p.Program.Series, Features: p.Program.Features, Unaffected: p.Program.Unaffected,
+	}
 	s.bundled = scenario.BundledCorrections(p.Bundle)
 	if err = s.chooseWork(ctx); err == nil {
 		_, err = s.ending(ctx, "")

@@ -14,14 +14,14 @@ import (
 // algorithms or readers that a user could write too, and gives no access to the engine.
 const modelLibraries = `
 internal/base/boxindex internal/base/spelling internal/geo/streets internal/geo/worldmap internal/geo/orbit
-internal/formats/filetype internal/rules/script internal/program/compat internal/base/ruleset
+internal/formats/filetype internal/rules/script internal/program/compat internal/base/feature
 internal/reading/quantity internal/reading/timetable internal/results/timeshares internal/base/warning internal/base/wording
 internal/base/gaplist internal/base/rounding internal/base/timeheap
 `
 
 // libraryHelpers lists what those libraries may import besides: more code of the same sort.
 const libraryHelpers = `
-internal/base/diagnosis
+internal/base/diagnosis internal/base/ruleset
 internal/base/bytesize internal/base/numeral internal/base/resultpath internal/base/stray internal/base/units
 internal/formats/crs internal/geo/geodata internal/geo/netdraw internal/geo/osm internal/formats/raster
 internal/formats/sidefiles
