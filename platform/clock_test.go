@@ -101,9 +101,7 @@ func TestMistakesWithTheClockAreNamed(t *testing.T) {
 	const start = "start: 2025-01-03 06:00"
 	onCalendar(t, "", `{at: 0 s, do: print(weekday)}`).Refused(`as in "start: 2025-01-06"`)
 	for rule, want := range map[string]string{
-		`when: time_of_day + 1 h > 8 h, do: pass`:         "time_of_day itself",
 		`when: time_of_day == 8 h, do: pass`:              "cannot be found",
-		`when: time_of_day > now, do: pass`:               "cannot be found",
 		`when: time_of_day > 8, do: pass`:                 "give it a unit",
 		`when: weekday == Monday, do: pass`:               `"Monday"`,
 		`at: 0 s, do: print(once(time_of_day))`:           "does not repeat every day",

@@ -107,7 +107,7 @@ func (l *attributeList) addWithDoc(name, doc string, e *script.Expr, has func(*c
 func (l *attributeList) add(name string, e *script.Expr, has func(*core) bool) {
 	first := len(l.list)
 	l.addValues(name, e, has)
-	if !e.Drifts {
+	if !e.Drifts || e.Type.Kind == script.Record || e.Type.Kind == script.Position { // each part of it says how it drifts
 		return
 	}
 	search := script.Crossing(e)
@@ -159,14 +159,7 @@ func (l *attributeList) addValues(name string, e *script.Expr, has func(*core) b
 	case e.Type.Kind == script.Position:
 		l.withhold(name, "it is a position: read its coordinates, such as "+name+"."+w.axisNames()[0])
 		for axis, coordinate := range w.axisNames() {
-			unit := "m"
-			if w.earth && axis < 2 {
-				unit = "deg"
-			}
-			l.offer(name+"."+coordinate, unit, has, func(f *script.Frame) float64 {
-				v := e.Vec(f)
-				return [...]float64{v.X, v.Y, v.Z}[axis]
-			})
+			l.add(name+"."+coordinate, l.template.scope().coordinate(e, axis), has)
 			if l.template.compiler.ownPositions[e] {
 				l.list[len(l.list)-1].Crossing = w.ownCrossing(axis)
 			}
@@ -174,10 +167,10 @@ func (l *attributeList) addValues(name string, e *script.Expr, has func(*core) b
 	case e.Type.Kind == script.Record:
 		l.withhold(name, "it is a record: read its fields, as "+name+".FIELD")
 		for _, field := range e.Type.Layout.Fields {
-			l.addWithDoc(name+"."+field.Name, field.Doc, field.Load(e.Record), has)
+			l.addWithDoc(name+"."+field.Name, field.Doc, e.Field(field), has)
 		}
 		for _, d := range e.Type.Layout.Derived {
-			l.addWithDoc(name+"."+d.Name, d.Doc, d.Get(e.Record), has)
+			l.addWithDoc(name+"."+d.Name, d.Doc, d.Get(e, l.template.scope()), has)
 		}
 	case e.Type.Kind == script.List:
 		l.withhold(name, "it is a list: use a rule to copy the values that you need into variables")

@@ -46,7 +46,7 @@ func functions() []function {
 		{"exists", "platform", onPlatforms, (*scope).exists,
 			"whether a platform is in the run and not hidden"},
 		{"known", "value", unlessDeclared, (*scope).known,
-			"whether a number, a position or a name has a value"},
+			"whether a number, a position or a name has a value, or whether there is such a contact or track"},
 		{"inside", "area[, position]", onPlatforms, (*scope).inside,
 			"whether the platform, or a position, is in an area"},
 		{"anywhere", "area", everywhere, (*scope).anywhere,
@@ -159,8 +159,17 @@ func (s *scope) bearing(c *script.Call) *script.Expr {
 		from, to = to, c.Arg("other", positionType())
 	}
 	e := &script.Expr{Type: script.NumberOf("deg"), Number: func(f *script.Frame) float64 {
-		return w.Bearing(from.Vec(f), to.Vec(f))
+		a := from.Vec(f)
+		b := to.Vec(f)
+		if isUnknown(a) || isUnknown(b) {
+			return math.NaN()
+		}
+		return w.Bearing(a, b)
 	}}
+	if from.Path != nil || to.Path != nil {
+		e.Forecast = w.forecastOfPair(e, script.PathOf(from), script.PathOf(to),
+			func(_ *script.Frame, p pair) script.Curve { return p.plainBearing() })
+	}
 	return e.From(from, to)
 }
 
@@ -180,9 +189,13 @@ func (s *scope) inside(call *script.Call) *script.Expr {
 	if call.Decides(at) {
 		e.Bool = func(f *script.Frame) bool { return w.tracedContains(f, Area(area.Handle(f)), at.Vec(f)) }
 	}
-	if c.ownPositions[at] && !area.Drifts {
+	if at.Path != nil && !area.Drifts {
 		e.Next = func(f *script.Frame) sim.Time {
-			return w.NextCrossing(Area(area.Handle(f)), platformOf(f).core.Motion, f.Now)
+			m, until := at.Path(f)
+			if isUnknown(m.From) {
+				return until
+			}
+			return min(until, w.NextCrossing(Area(area.Handle(f)), m, f.Now))
 		}
 	}
 	return e.From(area, at)
@@ -206,10 +219,10 @@ func (s *scope) relation(c *script.Call) *script.Expr {
 	c.Takes("side")
 	s.compiler.noteInput(settingInput{name: "a relation"})
 	side := c.Arg("side", script.HandleOf(sideName))
-	return &script.Expr{Type: script.HandleOf(relationName), Drifts: side.Drifts,
-		Handle: func(f *script.Frame) uint64 {
-			return uint64(platformOf(f).Relation(Side(side.Handle(f))))
-		}}
+	e := &script.Expr{Type: script.HandleOf(relationName), Handle: func(f *script.Frame) uint64 {
+		return uint64(platformOf(f).Relation(Side(side.Handle(f))))
+	}}
+	return e.DriftsWith(side)
 }
 
 func (s *scope) join(c *script.Call) *script.Expr { return s.membership(c, true) }
@@ -234,10 +247,11 @@ func (s *scope) membership(c *script.Call, member bool) *script.Expr {
 func (s *scope) inGroup(c *script.Call) *script.Expr {
 	s.compiler.noteInput(settingInput{name: "its groups"})
 	c.Takes("group")
-	group := c.Arg("group", script.HandleOf(groupName)).Handle
-	return &script.Expr{Type: boolType(), Bool: func(f *script.Frame) bool {
-		return platformOf(f).In(Group(group(f)))
+	group := c.Arg("group", script.HandleOf(groupName))
+	e := &script.Expr{Type: boolType(), Bool: func(f *script.Frame) bool {
+		return platformOf(f).In(Group(group.Handle(f)))
 	}}
+	return e.DriftsWith(group)
 }
 
 func (s *scope) remove(c *script.Call) *script.Expr {
@@ -271,6 +285,11 @@ func (s *scope) print(c *script.Call) *script.Expr {
 func (s *scope) known(c *script.Call) *script.Expr {
 	c.Takes("value")
 	value := c.Any("value", script.Type{})
+	if value.Type.Kind == script.Record && value.Type.Layout.Complete != nil {
+		if distance, ok := value.Type.Layout.Field("distance"); ok {
+			value = value.Field(distance)
+		}
+	}
 	e := &script.Expr{Type: boolType()}
 	switch value.Type.Kind {
 	case script.Invalid:
@@ -284,6 +303,12 @@ func (s *scope) known(c *script.Call) *script.Expr {
 	default:
 		return c.Report("write, for example, known(it.speed)",
 			"known needs a number, a position or a name, not %v", value.Type)
+	}
+	if hasValue := e.Bool; value.Absent != nil {
+		e.Bool = func(f *script.Frame) bool { return !value.Absent(f) && hasValue(f) }
+	}
+	if value.Drifts {
+		e.Next = script.NextJump(value)
 	}
 	return e.From(value)
 }

@@ -4,11 +4,11 @@ import (
 	"math"
 	"reflect"
 	"slices"
+	"sync"
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/spatial"
 )
 
 // This file compiles what scripts ask about another platform without a sensor. Such a glance needs
@@ -23,11 +23,36 @@ func (s *scope) glance() *derived {
 	return g
 }
 
+// watcherOf returns a watcher of a platform within a radius, which has yet to be added.
+func (s *scope) watcherOf(of *script.Expr, radius float64) *watcher {
+	v := &watcher{template: s.template, at: s.at, radius: radius, period: sim.Forever}
+	v.told = func(*Platform, sim.EntityID) {} // conditions are tested after each event
+	if of.Const {
+		if n := s.compiler.world.named[sim.EntityID(of.Handle(nil))]; n != nil && n.template != nil {
+			v.whom.selection = &selection{templates: []string{n.template.name}}
+		}
+	}
+	return v
+}
+
+// follow lets e drift with a platform, which tells of its changes if anything waits for e. It returns
+// the time until which no other change comes, or nil if that is not known.
+func (s *scope) follow(e, of *script.Expr) func(*script.Frame) sim.Time {
+	v := s.watcherOf(of, math.Inf(1))
+	e.Drifts = true
+	e.OnAwait = slices.Concat(e.OnAwait, of.OnAwait, []func(){sync.OnceFunc(func() { addWatcher(v) })})
+	if of.Drifts && of.Next == nil {
+		return nil
+	}
+	return earlier(func(f *script.Frame) sim.Time { return v.nextReview(f.Now, platformOf(f).core.Shown) }, of.Next)
+}
+
 // contact compiles the Contact of a platform that must exist.
-func (s *scope) contact(of *script.Expr, at script.Place) script.Memory {
+func (s *scope) contact(of *script.Expr, at script.Place) *script.Expr {
 	s.glance()
 	memory := s.compiler.scripts.Reserve(int(contactType().Size() / 8))
-	return func(f *script.Frame) unsafe.Pointer {
+	e := &script.Expr{Type: script.Type{Kind: script.Record, Layout: s.compiler.common.layoutOf(contactType())}}
+	e.Record = func(f *script.Frame) unsafe.Pointer {
 		p, id := platformOf(f), of.Handle(f)
 		seen, ok := p.seeAny(sim.EntityID(id))
 		if !ok {
@@ -35,9 +60,15 @@ func (s *scope) contact(of *script.Expr, at script.Place) script.Memory {
 				"test it with exists(...) first",
 				p.world.handleText(platformName, id))
 		}
+		if f.Now != p.context.Now() { // a search looks ahead
+			seen.Position = p.world.space.Position(*seen.Motion, f.Now)
+			seen.Distance = p.world.space.Distance(p.Position(), seen.Position)
+		}
 		*(*Contact)(memory(f)) = p.Contact(&seen)
 		return memory(f)
 	}
+	e.Keeps = s.follow(e, of)
+	return e
 }
 
 // fixture returns the place of a named platform that has no mover, or nil.
@@ -62,9 +93,8 @@ func (s *scope) positionOf(of *script.Expr, at script.Place) *script.Expr {
 		return place
 	}
 	contact := s.contact(of, at)
-	return &script.Expr{Type: positionType(), Drifts: true, Vec: func(f *script.Frame) sim.Vec {
-		return (*Contact)(contact(f)).Position
-	}}
+	position, _ := contact.Type.Layout.Field("position")
+	return contact.Field(position)
 }
 
 func (s *scope) exists(c *script.Call) *script.Expr {
@@ -72,10 +102,12 @@ func (s *scope) exists(c *script.Call) *script.Expr {
 	s.glance()
 	arg := c.Arg("platform", platformType())
 	of := arg.Handle
-	return &script.Expr{Type: boolType(), Drifts: true, Bool: func(f *script.Frame) bool {
+	e := &script.Expr{Type: boolType(), Bool: func(f *script.Frame) bool {
 		_, ok := platformOf(f).seeAny(sim.EntityID(of(f)))
 		return ok
 	}}
+	e.Next = s.follow(e, arg)
+	return e
 }
 
 // end is one end of a distance.
@@ -129,7 +161,7 @@ func (s *scope) distance(call *script.Call) *script.Expr {
 		a, b = b, a
 	}
 	if !s.compiler.ownPositions[a.expr] && a.glance == nil && b.glance == nil {
-		return distanceBetween(w.space, a.expr, b.expr)
+		return w.distanceBetween(a.expr, b.expr)
 	}
 	e := &script.Expr{Type: metresType(), Number: func(f *script.Frame) float64 {
 		from, ok := a.motion(f)
@@ -140,52 +172,73 @@ func (s *scope) distance(call *script.Call) *script.Expr {
 		return w.space.Distance(w.space.Position(from, f.Now), w.space.Position(to, f.Now))
 	}}
 	e.Within(0, math.Inf(1))
-	if c.ownPositions[a.expr] && !b.expr.Drifts {
+	if !a.expr.OK() || !b.expr.OK() {
+		return script.Failed()
+	}
+	// Only a comparison with a level can do without news from the other at any distance.
+	isKnown := !b.expr.Drifts || (b.expr.Next != nil && b.expr.OnAwait == nil)
+	if c.ownPositions[a.expr] && isKnown {
 		e.Cross = func(highest float64) func(*script.Frame, float64) sim.Time {
 			return s.crossing(b, highest)
 		}
 	}
-	e.Drifts = a.glance != nil || b.glance != nil
-	if e.Drifts && a.expr.OK() && b.expr.OK() {
-		return e
+	if a.glance == nil && b.glance == nil {
+		e.From(a.expr, b.expr)
 	}
-	return e.From(a.expr, b.expr)
+	e.Forecast = w.forecastOfPair(e, s.pathOf(a, e), s.pathOf(b, e), groundDistance)
+	return e
+}
+
+func groundDistance(_ *script.Frame, p pair) script.Curve { return p.groundDistance() }
+
+// pathOf returns the path of an end of a distance, or nil.
+func (s *scope) pathOf(one end, distance *script.Expr) script.Path {
+	if one.glance == nil {
+		distance.OnAwait = slices.Concat(distance.OnAwait, one.expr.OnAwait)
+		distance.MayBeUnknown = distance.MayBeUnknown || one.expr.MayBeUnknown
+		return script.PathOf(one.expr)
+	}
+	until := s.follow(distance, one.expr)
+	if until == nil {
+		return nil
+	}
+	return func(f *script.Frame) (sim.Motion, sim.Time) {
+		if m, ok := one.motion(f); ok {
+			return m, until(f)
+		}
+		return sim.At(unknownPosition()), until(f)
+	}
 }
 
 // distanceBetween compiles the distance between two positions. It needs no platform and no time, so
 // that it can be computed before the run if both are constant.
-func distanceBetween(space *spatial.Space, from, to *script.Expr) *script.Expr {
+func (g *geometry) distanceBetween(from, to *script.Expr) *script.Expr {
 	e := &script.Expr{Type: metresType(), Number: func(f *script.Frame) float64 {
-		return space.Distance(space.Wrap(from.Vec(f)), space.Wrap(to.Vec(f)))
+		return g.space.Distance(g.space.Wrap(from.Vec(f)), g.space.Wrap(to.Vec(f)))
 	}}
+	if from.Path != nil || to.Path != nil {
+		e.Forecast = g.forecastOfPair(e, script.PathOf(from), script.PathOf(to), groundDistance)
+	}
 	return e.Within(0, math.Inf(1)).From(from, to)
 }
 
 // crossing compiles the search for the time at which the distance to an end passes a level.
 func (s *scope) crossing(to end, highest float64) func(*script.Frame, float64) sim.Time {
-	w := s.compiler.world
 	var v *watcher
 	if to.glance != nil {
 		to.glance.value = max(highest, 0)
-		v = addWatcher(&watcher{
-			template: s.template,
-			at:       s.at,
-			radius:   max(highest, 0),
-			told:     func(*Platform, sim.EntityID) {},
-		})
-		if to.expr.Const && w.named[sim.EntityID(to.expr.Handle(nil))] != nil {
-			v.whom.selection = &selection{
-				templates: []string{w.named[sim.EntityID(to.expr.Handle(nil))].template.name},
-			}
-		}
+		v = addWatcher(s.watcherOf(to.expr, max(highest, 0)))
 	}
 	return func(f *script.Frame, level float64) sim.Time {
 		p, next := platformOf(f), sim.Never
-		if m, ok := to.motion(f); ok && level >= 0 && !math.IsInf(level, 1) {
+		if m, ok := to.motion(f); ok && !isUnknown(m.From) && level >= 0 && !math.IsInf(level, 1) {
 			_, next = p.within(m, level)
 		}
 		if v != nil {
 			next = min(next, v.nextReview(f.Now, p.core.Shown))
+		}
+		if to.expr.Drifts {
+			next = min(next, to.expr.Next(f))
 		}
 		return next
 	}

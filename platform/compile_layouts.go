@@ -33,50 +33,6 @@ func newRecords() records {
 	}
 }
 
-func addContactMembers(w *World, l *script.Layout, offset uintptr) {
-	add := func(name, doc string, compile func(contact func(*script.Frame) *Contact) *script.Expr) {
-		l.Derived = append(l.Derived,
-			script.Derived{Name: name, Doc: doc, Get: func(record script.Memory) *script.Expr {
-				return compile(func(f *script.Frame) *Contact {
-					return (*Contact)(unsafe.Add(record(f), offset))
-				})
-			}})
-	}
-	number := func(name, unit, doc string, get func(p *Platform, c *Contact) float64) {
-		add(name, doc, func(contact func(*script.Frame) *Contact) *script.Expr {
-			if name == "speed" || name == "course" {
-				w.compiler.currentRule.noteMotionOf(l)
-			}
-			return &script.Expr{Type: script.NumberOf(unit), Number: func(f *script.Frame) float64 {
-				return get(platformOf(f), contact(f))
-			}}
-		})
-	}
-	number("speed", "m/s", "its speed", func(_ *Platform, c *Contact) float64 {
-		return w.Speed(c.Motion, c.Time)
-	})
-	number("course", "deg", "its course", func(_ *Platform, c *Contact) float64 {
-		return w.Course(c.Motion, c.Time)
-	})
-	number("bearing", "deg", "the direction to that position", func(p *Platform, c *Contact) float64 {
-		return w.Bearing(p.Position(), c.Position)
-	})
-	number("elevation", "deg", "the angle of that position above the horizontal",
-		func(p *Platform, c *Contact) float64 {
-			_, elevation := w.Sight(p.Position(), c.Position)
-			return elevation
-		})
-	number("range_rate", "m/s", "the rate at which the straight-line distance to it increases", (*Platform).rangeRate)
-	number("aspect", "deg",
-		"the direction from which it is seen: 0 deg is from ahead, 180 deg from behind", (*Platform).aspect)
-	add("relation", "how the observer's side regards its side",
-		func(contact func(*script.Frame) *Contact) *script.Expr {
-			return &script.Expr{Type: script.HandleOf(relationName), Handle: func(f *script.Frame) uint64 {
-				return uint64(platformOf(f).Relation(contact(f).Side))
-			}}
-		})
-}
-
 // numberType returns the type of numbers in a unit. The prefix "own" stands for the part's own
 // unit.
 func (s *Slot) numberType(unit string) script.Type {
@@ -133,9 +89,6 @@ func (s *Slot) layoutOf(t reflect.Type) *script.Layout {
 	}
 	l := &script.Layout{Name: t.Name(), Size: t.Size()}
 	eachField(t, 0, func(sf reflect.StructField) {
-		if sf.Type == reflect.TypeFor[Contact]() && sf.Anonymous {
-			addContactMembers(s.compiler.world, l, sf.Offset)
-		}
 		if name := sf.Tag.Get("param"); name != "" {
 			f := s.fieldOf(sf.Type, sf.Tag.Get("unit"))
 			f.Name = name
@@ -145,9 +98,7 @@ func (s *Slot) layoutOf(t reflect.Type) *script.Layout {
 			l.Fields = append(l.Fields, f)
 		}
 	})
-	if t == reflect.TypeFor[Contact]() {
-		addContactMembers(s.compiler.world, l, 0)
-	}
+	s.compiler.world.completeSighted(l, t)
 	s.compiler.records.layouts[key], s.compiler.records.padding[l] = l, paddingOf(t, 0)
 	return l
 }

@@ -225,7 +225,7 @@ func (s *scope) Names() []string {
 func (s *scope) Convert(e *script.Expr, to script.Type, at script.Place) *script.Expr {
 	switch m := s.compiler.messages.ofType(e.Type); {
 	case m != nil && to.Kind == script.Record && to.Layout == m.layout: // from outside, with bounds
-		return &script.Expr{Type: to, Record: e.Record}
+		return (&script.Expr{Type: to, Record: e.Record}).DriftsWith(e)
 	case e.Type.Kind == script.Record && (to == platformType() || to == positionType()):
 		fields := slices.DeleteFunc(slices.Clone(e.Type.Layout.Fields), func(f script.Field) bool {
 			return f.Type != to
@@ -249,41 +249,43 @@ func (s *scope) Convert(e *script.Expr, to script.Type, at script.Place) *script
 
 // ofSomebody compiles a field that a record stands for. A missing contact has no position.
 func ofSomebody(record *script.Expr, field script.Field, at script.Place) *script.Expr {
-	id, ok := record.Type.Layout.Field("id")
-	if field.Type != positionType() {
-		return field.Load(record.Record)
+	value := field.Load(record.Record).DriftsWith(record)
+	if !record.IsIt() {
+		value = record.Field(field)
 	}
+	if field.Type != positionType() {
+		return value
+	}
+	id, ok := record.Type.Layout.Field("id")
 	hasID := ok && id.Type == platformType()
-	return field.Load(func(f *script.Frame) unsafe.Pointer {
+	value.Vec = func(f *script.Frame) sim.Vec {
 		memory := record.Record(f)
-		if math.IsNaN(*(*float64)(unsafe.Add(memory, field.Offset))) {
+		position := fieldAt[sim.Vec](memory, field.Offset)
+		if isUnknown(position) {
 			at.Fail(f, "the position is unknown: test it with known(...) first")
 		}
-		if hasID && *(*sim.EntityID)(unsafe.Add(memory, id.Offset)) == 0 {
+		if hasID && fieldAt[sim.EntityID](memory, id.Offset) == 0 {
 			at.Fail(f, "there is no such contact, so it has no position: test its id against nobody first; "+
 				"no sensor has one at the start")
 		}
-		return memory
-	})
+		return position
+	}
+	return value
 }
 
 func (s *scope) Members(of *script.Expr, at script.Place) (list []script.Member) {
 	switch {
 	case of.Type == positionType():
-		return s.coordinates(of)
+		for axis, name := range s.compiler.world.axisNames() {
+			list = append(list, script.Member{Name: name, Get: func() *script.Expr { return s.coordinate(of, axis) }})
+		}
+		return list
 	case of.Type != platformType() || s.template == nil:
 		return nil
 	}
 	layout := s.compiler.common.layoutOf(contactType())
-	field := func(get func(script.Memory) *script.Expr) func() *script.Expr {
-		return func() *script.Expr {
-			e := get(s.contact(of, at))
-			e.Drifts = true // it changes with the other's events
-			return e
-		}
-	}
 	for _, f := range layout.Fields {
-		get := field(f.Load)
+		get := func() *script.Expr { return s.contact(of, at).Field(f) }
 		if f.Name == "position" {
 			get = func() *script.Expr { return s.positionOf(of, at) }
 		}
@@ -293,29 +295,26 @@ func (s *scope) Members(of *script.Expr, at script.Place) (list []script.Member)
 		list = append(list, script.Member{Name: f.Name, Get: get})
 	}
 	for _, d := range layout.Derived {
-		list = append(list, script.Member{Name: d.Name, Get: field(d.Get)})
+		list = append(list, script.Member{Name: d.Name, Get: func() *script.Expr { return d.Get(s.contact(of, at), s) }})
 	}
 	return append(list, s.postedParts(of, at)...)
 }
 
-// coordinates lists the members of a position.
-func (s *scope) coordinates(of *script.Expr) (list []script.Member) {
+// coordinate compiles a member of a position.
+func (s *scope) coordinate(of *script.Expr, axis int) *script.Expr {
 	w := s.compiler.world
-	for axis, name := range w.axisNames() {
-		pick := func(v sim.Vec) float64 { return [...]float64{v.X, v.Y, v.Z}[axis] }
-		list = append(list, script.Member{Name: name, Get: func() *script.Expr {
-			e := &script.Expr{Type: w.axisType(axis), Number: func(f *script.Frame) float64 {
-				return pick(of.Vec(f))
-			}}
-			if s.compiler.ownPositions[of] && (axis == 2 || w.space.Spec().Kind == sim.Plane) {
-				e.Rate = func(f *script.Frame) float64 {
-					return pick(w.space.Velocity(platformOf(f).core.Motion, f.Now))
-				}
-			}
-			return e.From(of)
-		}})
+	e := &script.Expr{Type: w.axisType(axis), Absent: of.Absent, Number: func(f *script.Frame) float64 {
+		return coordinate(of.Vec(f), axis)
+	}}
+	isLinear := !w.space.Spec().Periodic[axis] && (!w.earth || axis == 2)
+	if s.compiler.ownPositions[of] && isLinear {
+		e.Rate = func(f *script.Frame) float64 {
+			return coordinate(w.space.Velocity(platformOf(f).core.Motion, f.Now), axis)
+		}
+	} else {
+		e.Forecast = forecastOfPath(of.Path, func(m sim.Motion) script.Curve { return w.coordinateCurve(m, axis) })
 	}
-	return list
+	return e.From(of)
 }
 
 // attribute is a name that every platform has.
@@ -362,7 +361,10 @@ func ownAttributes() []attribute {
 			e := number("deg", func(p *Platform) float64 {
 				return p.world.Course(p.core.Motion, p.Now())
 			})(c)
-			e.Drifts = c.world.earth
+			if c.world.earth {
+				e.Drifts = true
+				e.Forecast = forecastOfPath(ownPath, c.world.courseCurve)
+			}
 			return e
 		}},
 		{"side", "its side; can be set", publicHandle(sideName, func(p *Platform) *uint32 {
@@ -384,7 +386,7 @@ func ownAttributes() []attribute {
 }
 
 func (c *compiler) ownPosition() *script.Expr {
-	e := &script.Expr{Type: positionType(), Drifts: true, Vec: func(f *script.Frame) sim.Vec {
+	e := &script.Expr{Type: positionType(), Drifts: true, Path: ownPath, Vec: func(f *script.Frame) sim.Vec {
 		return platformOf(f).Position()
 	}}
 	c.ownPositions[e] = true

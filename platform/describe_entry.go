@@ -118,7 +118,7 @@ func describeFields(l *script.Layout) (fields []manual.Entry) {
 		fields = append(fields, describeValue(f.Name, f.Doc, f.Type))
 	}
 	for _, d := range l.Derived {
-		fields = append(fields, describeValue(d.Name, d.Doc, d.Get(nil).Type))
+		fields = append(fields, describeValue(d.Name, d.Doc, d.Get(script.It(l), nil).Type))
 	}
 	return fields
 }

@@ -55,7 +55,7 @@ func mistakes() [][3]string {
 		{"{when: seen > 3,", "{wehn: seen > 3,", `unknown key; did you mean "when"?`},
 		{"{when: seen > 3,", "{", "nothing triggers the rule"},
 		{"{when: seen > 3,", "{when: seen > 3, every: 1 s,", "the rule has both when and every"},
-		{"seen > 3", "now * now > 3 s2", "the exact time at which this becomes true cannot be found"},
+		{"seen > 3", "now * now == 3 s2", "the exact time at which this becomes true cannot be found"},
 		{"seen > 3", "it.id == self", `unknown name "it"`},
 		{"count(busy)", `"count(busy); observe(busy, 1 m)"`, "busy is given a plain number by count at s.yaml:21:"},
 		{"count(busy)", "launch(scout)", `scout carries no scout; add "aboard: {scout: 1}"`},

@@ -13,16 +13,16 @@ import (
 // its speed, course, bearing, elevation, range_rate, aspect and relation, and can stand for its ID
 // or its position.
 type Contact struct {
-	ID        sim.EntityID `param:"id" doc:"the platform"`
-	Name      Text         `param:"name" doc:"its name"`
-	Template  Template     `param:"template" doc:"its template"`
-	Side      Side         `param:"side" doc:"its side"`
-	Status    Text         `param:"status" doc:"its status"`
-	Strength  float64      `param:"strength" doc:"its strength"`
-	Signature float64      `param:"signature" doc:"its signature"`
-	Position  sim.Vec      `param:"position" doc:"where it was"`
-	Distance  float64      `param:"distance" unit:"m" doc:"how far away it was"`
-	Time      sim.Time     `param:"time" doc:"when it was seen"`
+	ID        sim.EntityID `param:"id" drift:"none" doc:"the platform"`
+	Name      Text         `param:"name" drift:"none" doc:"its name"`
+	Template  Template     `param:"template" drift:"none" doc:"its template"`
+	Side      Side         `param:"side" drift:"none" doc:"its side"`
+	Status    Text         `param:"status" drift:"none" doc:"its status"`
+	Strength  float64      `param:"strength" drift:"none" doc:"its strength"`
+	Signature float64      `param:"signature" drift:"none" doc:"its signature"`
+	Position  sim.Vec      `param:"position" drift:"position" doc:"where it was"`
+	Distance  float64      `param:"distance" drift:"distance" unit:"m" doc:"how far away it was"`
+	Time      sim.Time     `param:"time" drift:"time" doc:"when it was seen"`
 	// Motion is how it moved then.
 	Motion sim.Motion
 }

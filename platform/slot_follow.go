@@ -169,6 +169,9 @@ func (s *Slot) watchSetting(n Number, changed func(*Platform)) {
 		platformOf(f).try(func(f *script.Frame) { next = n.expr.Next(f) })
 		return next
 	}
+	if differs.Drifts {
+		n.expr.Await()
+	}
 	t.needRuling()
 	t.conditions = slices.Insert(t.conditions, t.watchedSettings, &rule{when: differs, fire: func(p *Platform) {
 		remember(p)

@@ -30,6 +30,7 @@ type Member struct {
 	rate    func(*script.Frame) float64
 	next    func(*script.Frame) sim.Time
 	cross   func(highest float64) func(*script.Frame, float64) sim.Time
+	keeps   func(*script.Frame) sim.Time
 	length  func(*script.Frame) int
 	choices script.Choices
 	onUse   []func(Use)
@@ -129,7 +130,7 @@ func (s *Slot) addMember(m *Member) *Member {
 // Attribute declares a value that scripts can read. T is a value or a slice of records, and unit is
 // that of a float64. The live view and participants call get too, without a Context.
 //
-// If the value changes between events, say so with Linear, Steps or Drifts, and take the time from
+// If the value changes between events, say so with Linear, Steps, Follows or Drifts, and take the time from
 // Platform.Now. Breakpoints call the functions of Linear and Steps without a Context too.
 func Attribute[T any](s *Slot, name, unit, doc string, get func(p *Platform) T) *Member {
 	read := func(*script.Call) *script.Expr {
@@ -148,9 +149,10 @@ func Function[A, T any](s *Slot, name, unit, doc string, get func(p *Platform, a
 		result: computed[T](s, unit, nil).Type,
 	}
 	m.compile = func(c *script.Call) *script.Expr {
-		args, drifts := passed[A](s, m, c)
+		args, values := passed[A](s, m, c)
 		e := computed(s, unit, func(f *script.Frame) T { return get(platformOf(f), *args(f)) })
-		e.Drifts = drifts
+		e.DriftsWith(values...)
+		e.Clocked = false // it also depends on the state
 		return e
 	}
 	return s.addMember(m)
@@ -208,6 +210,24 @@ func (m *Member) Steps(next func(p *Platform) sim.Time) *Member {
 	m.next = func(f *script.Frame) sim.Time { return next(platformOf(f)) }
 	m.cross = func(float64) func(*script.Frame, float64) sim.Time {
 		return func(f *script.Frame, _ float64) sim.Time { return next(platformOf(f)) }
+	}
+	return m
+}
+
+// Follows says that the value is a record of something that follows a known motion, or a list of
+// such records. until returns when it may be that of something else, as with Platform.NextNearer;
+// it is nil if only events do that. A condition can then wait for the fields of an embedded Contact,
+// whose position must follow its Motion, and for each other field with the tag
+//
+//	drift:"none"       it changes only at events
+//	drift:"position"   in a record without a Contact; likewise "distance", "bearing", "speed", "course"
+func (m *Member) Follows(until func(p *Platform) sim.Time) *Member {
+	m.drifts = true
+	m.keeps = func(f *script.Frame) sim.Time {
+		if until == nil {
+			return sim.Never
+		}
+		return until(platformOf(f))
 	}
 	return m
 }
@@ -288,7 +308,12 @@ func (s *Slot) Uses(member string) bool {
 func (m *Member) expr() *script.Expr {
 	complete := func(c *script.Call) *script.Expr {
 		e := m.compile(c)
-		e.Drifts = e.Drifts || m.drifts
+		if m.keeps != nil && (!e.Drifts || e.Next != nil) {
+			e.Keeps = earlier(m.keeps, e.Next)
+		}
+		if m.drifts {
+			e.Drifts, e.Next = true, nil
+		}
 		if c == nil {
 			e.Rate = m.rate
 			e.Cross = m.cross
@@ -302,6 +327,14 @@ func (m *Member) expr() *script.Expr {
 		return complete(nil)
 	}
 	return script.NewFunction(complete)
+}
+
+// earlier returns the earlier of two times, of which the second may be nil.
+func earlier(a, b func(*script.Frame) sim.Time) func(*script.Frame) sim.Time {
+	if b == nil {
+		return a
+	}
+	return func(f *script.Frame) sim.Time { return min(a(f), b(f)) }
 }
 
 func (s *Slot) arguments(t reflect.Type) []argument {
@@ -324,21 +357,21 @@ func (s *Slot) arguments(t reflect.Type) []argument {
 	return args
 }
 
-// passed compiles the arguments of a call, and reports whether one of them drifts.
-func passed[A any](s *Slot, m *Member, c *script.Call) (compute func(*script.Frame) *A, drifts bool) {
-	memory, stores, drifts := s.compileArguments(m, c, unsafe.Sizeof(*new(A)))
+// passed compiles the arguments of a call, and also returns each of them.
+func passed[A any](s *Slot, m *Member, c *script.Call) (compute func(*script.Frame) *A, values []*script.Expr) {
+	memory, stores, values := s.compileArguments(m, c, unsafe.Sizeof(*new(A)))
 	return func(f *script.Frame) *A {
 		for _, store := range stores {
 			store(f)
 		}
 		return (*A)(memory(f))
-	}, drifts
+	}, values
 }
 
 // compileArguments returns the memory for a call's arguments, and the functions that fill it. It is
 // not generic, so that the program has one copy of it instead of one for each type of arguments.
 func (s *Slot) compileArguments(m *Member, c *script.Call, size uintptr) (
-	memory script.Memory, stores []func(*script.Frame), drifts bool,
+	memory script.Memory, stores []func(*script.Frame), values []*script.Expr,
 ) {
 	c.Takes(namesOf(m.args, func(a argument) string { return a.Name })...)
 	// Only this call writes to its memory, so an argument that is left out stays zero.
@@ -357,7 +390,7 @@ func (s *Slot) compileArguments(m *Member, c *script.Call, size uintptr) (
 		}
 		use.values[a.Name] = value
 		stores = append(stores, a.Store(memory, value))
-		drifts = drifts || value.Drifts
+		values = append(values, value)
 		if a.Type == positionType() {
 			stores = append(stores, func(f *script.Frame) {
 				if math.IsNaN((*sim.Vec)(unsafe.Add(memory(f), a.Offset)).X) {
@@ -370,7 +403,7 @@ func (s *Slot) compileArguments(m *Member, c *script.Call, size uintptr) (
 		}
 	}
 	m.addUse(use)
-	return memory, stores, drifts
+	return memory, stores, values
 }
 
 // argument compiles one argument. It returns nil for an optional one that is left out.

@@ -414,6 +414,7 @@ func (l limit) enforce(e *script.Expr, fail func(f *script.Frame, problem string
 	tested.Clocked, tested.Next = e.Clocked, e.Next
 	tested.Rate = e.Rate
 	tested.RowEnds = e.RowEnds
+	tested.OnAwait = e.OnAwait
 	tested.Exponential = e.Exponential
 	if math.IsInf(l.high, 1) {
 		tested.Veto = e.Veto

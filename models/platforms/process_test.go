@@ -109,7 +109,7 @@ func TestMistakesInAProcessAreRefused(t *testing.T) {
 		"wait(tank.fill())":                          "has no end that a process could wait for",
 		"wait(count(x))":                             "has no end that a process could wait for",
 		"wait(chance(0.5))":                          "draws random numbers",
-		"wait(sin(now / 1 s * 1 deg) > 0)":           "cannot be found",
+		"wait(sin(now / 1 s * 1 deg) == 0)":          "cannot be found",
 		"if wait(1 s) and n > 0: pass":               "a wait must stand alone",
 		"wait(wait(1 s))":                            "a wait must stand alone",
 		"nap()":                                      "only a template's process can wait",

@@ -198,7 +198,7 @@ func TestASettingWhoseChangesWouldBeMissedIsRefused(t *testing.T) {
 		{`x: {is: mover, speed: "uniform(0, ramp(now)) * 1 m/s"}`, "", "gradually"},
 		{tank + `x: {is: mover, speed: "min(tank.share, 1) * 1 m/s"}`, "", "cannot follow tank.share"},
 		{"m: {is: mover, speed: 1 m/s}, x: {is: store, capacity: 1 m + position.x}", "", "cannot follow the position"},
-		{"x: {is: store, capacity: parent.strength}", "", `do: "VARIABLE = parent.strength"`},
+		{"x: {is: store, capacity: parent.distance}", "", `do: "VARIABLE = parent.distance"`},
 		{"x: {is: failure, after: exponential(ramp(now) * 1 h)}", "", "cannot follow its mean"},
 		{"x: {is: gauge, once: k(now)}", "", "read only when the platform starts"},
 		{"x: {is: gauge, once: gain}", change, "cannot follow the variable gain"},

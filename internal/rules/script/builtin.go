@@ -28,29 +28,29 @@ func Mathematics() []Builtin {
 		{"max", "a, b, ...", "the largest of the values", func(c *Call) *Expr { return extreme(c, math.Max) }},
 		{"clamp", "x, low, high", "x limited to the range from low to high", clamp},
 		{"abs", "x", "the absolute value of x", absolute},
-		{"round", "x", "the nearest whole number", ofOne(plain, plain, math.Round)},
-		{"floor", "x", "the largest whole number not greater than x", ofOne(plain, plain, math.Floor)},
-		{"ceil", "x", "the smallest whole number not less than x", ofOne(plain, plain, math.Ceil)},
+		{"round", "x", "the nearest whole number", whole(math.Round)},
+		{"floor", "x", "the largest whole number not greater than x", whole(math.Floor)},
+		{"ceil", "x", "the smallest whole number not less than x", whole(math.Ceil)},
 		{"sqrt", "x", "the square root of x, including its unit", root},
 		{"pow", "x, y", "x to the power y; if x has a unit, y must be a constant whole number", power},
-		{"exp", "x", "e to the power x", ofOne(plain, plain, fp.Exp)},
-		{"log", "x", "the natural logarithm", ofOne(plain, plain, fp.Log)},
-		{"log10", "x", "the logarithm to base 10", callLog10},
+		{"exp", "x", "e to the power x", ofOne(plain, plain, fp.Exp, atEnds)},
+		{"log", "x", "the natural logarithm", ofOne(plain, plain, fp.Log, atEnds)},
+		{"log10", "x", "the logarithm to base 10", ofOne(plain, plain, log10, atEnds)},
 		{"sin", "x", "the sine of an angle", ofOne(angle, plain, func(x float64) float64 {
 			return fp.Sin(x * degree)
-		})},
+		}, boundWave)},
 		{"cos", "x", "the cosine of an angle", ofOne(angle, plain, func(x float64) float64 {
 			return fp.Cos(x * degree)
-		})},
+		}, boundWave)},
 		{"tan", "x", "the tangent of an angle", ofOne(angle, plain, func(x float64) float64 {
 			return fp.Sin(x*degree) / fp.Cos(x*degree)
-		})},
+		}, boundTangent)},
 		{"asin", "x", "the angle whose sine is x", ofOne(plain, angle, func(x float64) float64 {
 			return fp.Asin(x) / degree
-		})},
+		}, atEnds)},
 		{"acos", "x", "the angle whose cosine is x", ofOne(plain, angle, func(x float64) float64 {
 			return fp.Acos(x) / degree
-		})},
+		}, atEnds)},
 		{"atan2", "y, x", "the angle of the point (x, y) from the x axis", arcTangent},
 		{"len", "list", "the number of elements", length},
 	}
@@ -95,30 +95,41 @@ func builtinNames() []string {
 	return names
 }
 
-// ofOne returns a function of one number.
-func ofOne(from, to Type, compute func(float64) float64) func(*Call) *Expr {
+// ofOne returns a function of one number. bounds suits its shape, as atEnds does for one that rises.
+func ofOne(
+	from, to Type, compute func(float64) float64, bounds func(func(float64) float64) func(Interval) Interval,
+) func(*Call) *Expr {
 	return func(c *Call) *Expr {
 		c.Takes("x")
-		return defined(c, to, c.Arg("x", from), compute)
+		c.takesUnknown = true
+		return defined(c, to, c.Arg("x", from), compute, bounds(compute))
+	}
+}
+
+// whole returns a function that rounds.
+func whole(round func(float64) float64) func(*Call) *Expr {
+	inSteps := func(func(float64) float64) func(Interval) Interval {
+		return func(x Interval) Interval { return atEnds(round)(x).inSteps() }
+	}
+	return func(c *Call) *Expr {
+		e := ofOne(Type{Kind: Number}, Type{Kind: Number}, round, inSteps)(c)
+		e.changesInSteps()
+		return e
 	}
 }
 
 // defined applies a function, and fails where it has no value.
-func defined(c *Call, t Type, x *Expr, compute func(float64) float64) *Expr {
+func defined(c *Call, t Type, x *Expr, compute func(float64) float64, bound func(Interval) Interval) *Expr {
 	e := &Expr{Type: t, Number: func(f *Frame) float64 {
 		of := x.Number(f)
 		y := compute(of)
-		if math.IsNaN(y) {
+		if math.IsNaN(y) && !math.IsNaN(of) {
 			c.Fail(f, "%s(%g) is undefined: test the argument first", c.Name, of)
 		}
 		return y
 	}}
+	e.Forecast = forecastOfOne(bound, x)
 	return e.From(x)
-}
-
-func callLog10(c *Call) *Expr {
-	plain := Type{Kind: Number}
-	return ofOne(plain, plain, log10)(c)
 }
 
 // log10 is exact for a power of ten, so that floor(log10(1000)) is 3.
@@ -131,6 +142,7 @@ func log10(x float64) float64 {
 }
 
 func extreme(c *Call, pick func(a, b float64) float64) *Expr {
+	c.takesUnknown = true
 	args := c.alike(c.TakesMany(2)...)
 	if args == nil {
 		return Failed()
@@ -147,11 +159,13 @@ func picked(a, b *Expr, pick func(a, b float64) float64) *Expr {
 	bLow, bHigh := b.Range()
 	x, y := a.Number, b.Number
 	e := &Expr{Type: a.Type, Number: func(f *Frame) float64 { return pick(x(f), y(f)) }}
+	e.Forecast = forecastOfTwo(boundPick(pick), a, b)
 	return e.Within(pick(aLow, bLow), pick(aHigh, bHigh)).From(a, b)
 }
 
 func clamp(c *Call) *Expr {
 	c.Takes("x", "low", "high")
+	c.takesUnknown = true
 	args := c.alike("x", "low", "high")
 	if args == nil {
 		return Failed()
@@ -161,25 +175,28 @@ func clamp(c *Call) *Expr {
 
 func absolute(c *Call) *Expr {
 	c.Takes("x")
+	c.takesUnknown = true
 	x := c.Number("x")
 	low, high := x.Range()
-	return defined(c, x.Type, x, math.Abs).Within(0, max(-low, high))
+	return defined(c, x.Type, x, math.Abs, boundAbs).Within(0, max(-low, high))
 }
 
 func root(c *Call) *Expr {
 	c.Takes("x")
+	c.takesUnknown = true
 	x := c.Number("x")
 	dim, ok := x.Type.Dim.Root()
 	if !ok {
 		return c.Report("check the units", "%v has no square root", x.Type)
 	}
 	low, high := x.Range()
-	root := defined(c, Type{Kind: Number, Dim: dim}, x, math.Sqrt)
+	root := defined(c, Type{Kind: Number, Dim: dim}, x, math.Sqrt, atEnds(math.Sqrt))
 	return root.Within(math.Sqrt(max(low, 0)), math.Sqrt(high))
 }
 
 func power(c *Call) *Expr {
 	c.Takes("x", "y")
+	c.takesUnknown = true
 	x := c.Number("x")
 	y := c.Arg("y", Type{Kind: Number})
 	t := Type{Kind: Number}
@@ -195,18 +212,22 @@ func power(c *Call) *Expr {
 		}
 	}
 	e := &Expr{Type: t, Number: func(f *Frame) float64 { return fp.Pow(x.Number(f), y.Number(f)) }}
-	return Checked(e.From(x, y), c.Place)
+	e.Forecast = forecastOfTwo(boundPower, x, y)
+	return passedOn(e.From(x, y), c.Place)
 }
 
 func arcTangent(c *Call) *Expr {
 	c.Takes("y", "x")
+	c.takesUnknown = true
 	args := c.alike("y", "x")
 	if args == nil {
 		return Failed()
 	}
+	angle := func(y, x float64) float64 { return fp.Atan2(y, x) / degree }
 	e := &Expr{Type: NumberOf("deg"), Number: func(f *Frame) float64 {
-		return fp.Atan2(args[0].Number(f), args[1].Number(f)) / degree
+		return angle(args[0].Number(f), args[1].Number(f))
 	}}
+	e.Forecast = forecastOfTwo(boundArcTangent(angle), args[0], args[1])
 	return e.From(args...)
 }
 
@@ -227,6 +248,7 @@ func length(c *Call) *Expr {
 		count := l.counter()
 		e.Number = func(f *Frame) float64 { return float64(count.of(*l.words(f))) } // saves a call
 	}
+	e.Next = list.Keeps
 	return e.From(list)
 }
 

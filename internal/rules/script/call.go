@@ -21,6 +21,8 @@ type Call struct {
 	params     []string
 	// want is the type that the result should have, if that is known.
 	want Type
+	// takesUnknown is set by a function whose result is unknown if an argument is.
+	takesUnknown bool
 }
 
 func (u *unit) call(n *syntax.CallExpr, want Want) *Expr {
@@ -139,7 +141,14 @@ func (c *Call) ArgAmong(param string, t Type, choices Choices) *Expr {
 	if n == nil {
 		return c.Report("write "+c.usage(), "%s is missing the argument %s", c.Name, param)
 	}
-	return Checked(c.unit.value(n, Want{Type: t, Choices: choices}), c.unit.start(n))
+	return c.checked(c.unit.value(n, Want{Type: t, Choices: choices}), c.unit.start(n))
+}
+
+func (c *Call) checked(arg *Expr, at Place) *Expr {
+	if c.takesUnknown {
+		return passedOn(arg, at)
+	}
+	return Checked(arg, at)
 }
 
 // Text compiles an argument that is a text. A bare word needs no quotes.
@@ -170,7 +179,7 @@ func (c *Call) As(param string, e *Expr, t Type) *Expr {
 // Number compiles an argument that is a number of any dimension.
 func (c *Call) Number(param string) *Expr {
 	if n := c.find(param); n != nil {
-		return Checked(c.unit.number(n), c.unit.start(n))
+		return c.checked(c.unit.number(n), c.unit.start(n))
 	}
 	return c.Arg(param, Type{})
 }

@@ -55,6 +55,7 @@ func (c Clock) TimeOfDay() *Expr {
 		return sinceMidnight.Seconds()
 	}
 	e.Cross = func(float64) func(*Frame, float64) sim.Time { return c.crossing }
+	e.Forecast = func(f *Frame) (Curve, sim.Time) { return Line(e.Number(f), 1, f.Now), c.nextJump(f) }
 	return e.Within(0, sim.Day.Seconds())
 }
 
@@ -100,7 +101,7 @@ func (t *Table) numberKey(c *Call) *Expr {
 	}
 	key := c.As("key", written, t.Key)
 	if key.OK() {
-		key = Checked(key, c.unit.start(c.find("key")))
+		key = c.checked(key, c.unit.start(c.find("key")))
 	}
 	switch {
 	case key.isTimeOfDay && t.Period == sim.Day.Seconds():

@@ -10,6 +10,7 @@ import (
 	"go.starlark.net/syntax"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/sim"
 )
@@ -222,16 +223,19 @@ func (c *Compiler) Condition(s Source, scope Scope) *Expr {
 	return awaitable(u.single(Want{Type: Type{Kind: Bool}}), Place{unit: u})
 }
 
-// awaitable returns a condition, unless it changes at times that cannot be found.
+// awaitable returns a condition, and refuses it if it changes at times that cannot be found.
 func awaitable(e *Expr, at Place) *Expr {
-	if e.Drifts && e.Next == nil {
-		return at.Report(
-			"compare a single distance, time_of_day itself, or a sum of times and levels (using <, <=, > or >=) with a "+
-				"value that changes only at events; or test the condition periodically, with \"every\" and \"if\"; "+
-				"another platform must tell of its own values with a message",
-			"the exact time at which this becomes true cannot be found")
+	if !e.OK() || !e.Drifts || e.Next != nil {
+		e.Await()
+		return e
 	}
-	return e
+	at.Warn(warning.Refused,
+		"compare numbers that change gradually with <, <=, > or >= rather than ==, and outside functions of several "+
+			"lines; or test the condition periodically, in a rule with \"every\" and \"if\"",
+		"the exact time at which this becomes true cannot be found")
+	refused := *e
+	refused.Next = func(*Frame) sim.Time { return sim.Never }
+	return &refused
 }
 
 func (u *unit) single(want Want) *Expr {
@@ -422,10 +426,10 @@ func (u *unit) members(e *Expr, at Place) []Member {
 	case Record:
 		var list []Member
 		for _, f := range e.Type.Layout.Fields {
-			list = append(list, Member{f.Name, func() *Expr { return e.field(f) }})
+			list = append(list, Member{f.Name, func() *Expr { return e.Field(f) }})
 		}
 		for _, d := range e.Type.Layout.Derived {
-			list = append(list, Member{d.Name, func() *Expr { return d.Get(e.Record) }})
+			list = append(list, Member{d.Name, func() *Expr { return d.Get(e, u.scope) }})
 		}
 		return list
 	case Handle, Position:
@@ -506,6 +510,7 @@ func choose(at Place, test, a, b *Expr) *Expr {
 		e.Handle = either(is, a.Handle, b.Handle)
 	case Position:
 		e.Vec = either(is, a.Vec, b.Vec)
+		e.Path = courseOfChoice(test, PathOf(a), PathOf(b))
 	case Record:
 		e.Record = either(is, a.Record, b.Record)
 	case Number:
@@ -514,11 +519,14 @@ func choose(at Place, test, a, b *Expr) *Expr {
 		e.Number = either(is, a.Number, b.Number)
 		e.Veto = vetoOfChoice(test, a, b)
 		e.Rate = rateOfChoice(test, a, b)
+		if needsForecast(a, b) {
+			e.Forecast = courseOfChoice(test, forecastOf(a), forecastOf(b))
+		}
 		e.Within(min(aLow, bLow), max(aHigh, bHigh))
 	default:
 		return at.Report("use an if statement", "%v cannot be chosen", a.Type)
 	}
-	return e.From(test, a, b)
+	return e.From(test, unlessItFails(a), unlessItFails(b))
 }
 
 func either[T any](is func(*Frame) bool, a, b func(*Frame) T) func(*Frame) T {

@@ -1,6 +1,8 @@
 package script
 
 import (
+	"math"
+
 	"go.starlark.net/syntax"
 
 	"github.com/simnode/simnode/fp"
@@ -47,14 +49,13 @@ func rateOfChoice(test, a, b *Expr) func(*Frame) float64 {
 	return either(test.Bool, x, y)
 }
 
-// nextChange returns Expr.Next of the comparison holds, or nil if it has none.
-func nextChange(op syntax.Token, a, b *Expr, holds func(*Frame) bool) func(*Frame) sim.Time {
-	below := op == syntax.LT || op == syntax.LE
+// nextChange gives Expr.Next to e, which compares a with b, if their courses are known.
+func (e *Expr) nextChange(op syntax.Token, a, b *Expr) {
+	below, holds := op == syntax.LT || op == syntax.LE, e.Bool
 	switch closing := rate(syntax.MINUS, a, b); {
 	case !a.Drifts && !b.Drifts, a.fleeting, b.fleeting:
-		return nil
 	case closing != nil:
-		return func(f *Frame) sim.Time {
+		e.Next = func(f *Frame) sim.Time {
 			r, is := closing(f), holds(f)
 			if !(r > 0 || r < 0) || (r > 0) != (is == below) {
 				return sim.Never
@@ -63,11 +64,12 @@ func nextChange(op syntax.Token, a, b *Expr, holds func(*Frame) bool) func(*Fram
 			return firstChange(f, holds, is, f.Now.Add(max(wait, 1)))
 		}
 	case a.Cross != nil && !b.Drifts:
-		return crossing(a, op, b)
+		e.Next, e.OnAwait = crossing(a, op, b), nil // Cross prepares what it needs
 	case b.Cross != nil && !a.Drifts:
-		return crossing(b, mirrored(op), a)
+		e.Next, e.OnAwait = crossing(b, mirrored(op), a), nil
+	case needsForecast(a, b):
+		e.Next = nextByBounds(a, b, below, holds)
 	}
-	return nil
 }
 
 // Crossing compiles the search for the next time at which x may come to a level, pass it or leave
@@ -77,14 +79,33 @@ func Crossing(x *Expr) func(f *Frame, level float64) (at sim.Time, reaches bool)
 	switch {
 	case x.Next != nil:
 		return func(f *Frame, _ float64) (sim.Time, bool) { return x.Next(f), false }
-	case x.Rate == nil || x.fleeting:
+	case x.Type.Kind != Number || forecastOf(x) == nil:
 		return nil
 	}
 	return func(f *Frame, level float64) (sim.Time, bool) {
 		limit := Constant(x.Type, level)
-		next := func(op syntax.Token) sim.Time { return nextChange(op, x, limit, order(op, x, limit))(f) }
-		return min(next(syntax.LT), next(syntax.GT)), true
+		next := func(op syntax.Token) sim.Time {
+			e := (&Expr{Bool: order(op, x, limit)}).From(x)
+			e.nextChange(op, x, limit)
+			return e.Next(f)
+		}
+		at := min(next(syntax.LT), next(syntax.GT))
+		return at, x.Rate != nil || (at != sim.Never && reaches(f, x, level, at))
 	}
+}
+
+// reaches reports whether a number passes a level at a tick without a jump, as far as three ticks
+// can show.
+func reaches(f *Frame, x *Expr, level float64, at sim.Time) bool {
+	now := f.Now
+	defer func() { f.Now = now }()
+	var gaps [3]float64
+	for i := range gaps {
+		f.Now = max(at-1, now) + sim.Time(i)
+		gaps[i] = x.Number(f) - level
+	}
+	step := math.Abs(gaps[2] - gaps[1])
+	return max(math.Abs(gaps[0]), math.Abs(gaps[1])) <= fp.Unfused(2*step)+fp.Unfused(negligible*math.Abs(level))
 }
 
 // nextOfAny returns Expr.Next of a value that depends only on some operands. It is nil unless an

@@ -35,7 +35,8 @@ func inUnit(e *Expr, to Type, at Place) *Expr {
 		convert, low = func(x float64) float64 { return fp.Unfused(10*log10(x)) + base }, max(low, 0)
 	}
 	converted := &Expr{Type: to, Number: func(f *Frame) float64 { return convert(e.Number(f)) }}
-	return Checked(converted.From(e), at).Within(convert(low), convert(high))
+	converted.Forecast = forecastOfOne(atEnds(convert), e)
+	return passedOn(converted.From(e), at).Within(convert(low), convert(high))
 }
 
 // sum compiles a sum or a difference.

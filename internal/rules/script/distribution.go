@@ -162,7 +162,7 @@ func (d distribution) compile(c *Call) *Expr {
 		e.Memoryless = exponentialDraw(c, args[0])
 		e.Exponential = !args[0].fleeting
 	}
-	e.driftsWith(args...)
+	e.DriftsWith(args...)
 	switch d.support {
 	case notNegative:
 		e.Within(0, math.Inf(1))
@@ -202,13 +202,6 @@ func chance(c *Call) *Expr {
 		}}).From()
 	}
 	e := &Expr{Type: Type{Kind: Bool}, Bool: func(f *Frame) bool { return f.Rand.Bernoulli(p.Number(f)) }}
-	e.driftsWith(p)
+	e.DriftsWith(p)
 	return e
-}
-
-// driftsWith makes a draw depend on time as its parameters do.
-func (e *Expr) driftsWith(parameters ...*Expr) {
-	e.Drifts = slices.ContainsFunc(parameters, func(p *Expr) bool { return p.Drifts })
-	e.Clocked = areClocked(parameters)
-	e.Next = nextOfAny(parameters)
 }

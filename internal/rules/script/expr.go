@@ -152,20 +152,35 @@ type Expr struct {
 	// Assign, if the expression is a variable, compiles the storing of a value of its type.
 	Assign func(value *Expr) func(*Frame)
 
+	// MayBeUnknown is set for a field of a contact that may be missing, and for what is computed from
+	// one. Such a value may be NaN in a local, and as the argument of a mathematical function.
+	MayBeUnknown bool
+	// Absent, unless nil, reports whether the record from which the value is read stands for nothing.
+	Absent func(*Frame) bool
+
 	// Drifts is set if the value changes between events. A condition can wait for it only if it
-	// has one of the next three.
+	// has Rate, Forecast, Path, Cross or Next.
 	Drifts bool
 	// Clocked is set if the value drifts only because it is computed from the time, and not because
 	// it depends on something such as a motion, whose course events change.
 	Clocked bool
 	// Rate is the change per second of a number that is linear in time.
 	Rate func(*Frame) float64
+	// Forecast gives the course of a number that is not linear in time.
+	Forecast Forecast
+	// Path gives the motion of a position.
+	Path Path
+	// Keeps is the time until which a record or a list describes the same things. Meanwhile their
+	// fields follow known motions; see Layout.Complete.
+	Keeps func(*Frame) sim.Time
 	// Cross compiles the search for the next time at which a number passes a level: it is at most
 	// the level on one side, and above it on the other. No level will exceed highest.
 	Cross func(highest float64) func(f *Frame, level float64) sim.Time
 	// Next is the next time at which a condition, or a value that changes in steps, may change. It
 	// may be sim.Never. It draws no random numbers, and does not read Frame.It.
 	Next func(*Frame) sim.Time
+	// OnAwait holds what must be done during setup if anything waits for the value; see Await.
+	OnAwait []func()
 	// RowEnds holds Next of each step table that the value is computed from.
 	RowEnds []func(*Frame) sim.Time
 
@@ -274,6 +289,8 @@ func (e *Expr) From(operands ...*Expr) *Expr {
 		e.closed = e.closed && (o.closed || !o.varies())
 		e.Lasting = e.Lasting && o.lasts()
 		e.RowEnds = append(slices.Clip(e.RowEnds), o.RowEnds...)
+		e.OnAwait = append(slices.Clip(e.OnAwait), o.OnAwait...)
+		e.MayBeUnknown = e.MayBeUnknown || o.MayBeUnknown
 		e.Powers.HasRate = e.Powers.HasRate || o.Powers.HasRate
 		e.usesTimeOfDay = e.usesTimeOfDay || (o.usesTimeOfDay && e.Type.Kind == Number)
 	}
@@ -282,6 +299,25 @@ func (e *Expr) From(operands ...*Expr) *Expr {
 		return e
 	}
 	return e.attempt(e.computed)
+}
+
+// DriftsWith makes a value depend on time as some operands do, and returns e. Unlike From, it is
+// for a value that also depends on something that only events change, or on random numbers.
+func (e *Expr) DriftsWith(operands ...*Expr) *Expr {
+	e.Drifts = slices.ContainsFunc(operands, func(o *Expr) bool { return o.Drifts })
+	e.Clocked = e.Drifts && areClocked(operands)
+	e.Next = nextOfAny(operands)
+	for _, o := range operands {
+		e.OnAwait = append(slices.Clip(e.OnAwait), o.OnAwait...)
+	}
+	return e
+}
+
+// Await must be called during setup before Next is used in a run.
+func (e *Expr) Await() {
+	for _, prepare := range e.OnAwait {
+		prepare()
+	}
 }
 
 // areClocked reports whether all operands that drift are Clocked.

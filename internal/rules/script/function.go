@@ -74,6 +74,7 @@ func (d *Definition) Compile(c *Call) *Expr {
 // an argument that is computed from the time, so that a part can follow a setting through a function.
 func (u *unit) bind(c *Call, params []string) (args []*Expr, stores []func(*Frame)) {
 	c.Takes(params...)
+	c.takesUnknown = true
 	for _, name := range params {
 		before := u.work
 		arg := c.Arg(name, Type{})
@@ -85,6 +86,7 @@ func (u *unit) bind(c *Call, params []string) (args []*Expr, stores []func(*Fram
 			field, memory := Field{Type: arg.Type, Bounds: arg.Bounds}, u.Reserve(arg.Type.Words())
 			param, stores = field.Load(memory), append(stores, field.Store(memory, arg))
 			param.closed = arg.closed
+			param.MayBeUnknown = arg.MayBeUnknown
 			param.usesTimeOfDay = arg.usesTimeOfDay
 		}
 		u.params[name], args = param, append(args, arg)
@@ -152,7 +154,7 @@ func (u *unit) result(run func(*Frame)) *Expr {
 	low := math.Inf(1)
 	high := math.Inf(-1)
 	for _, r := range u.results {
-		value := Checked(u.fit(r.value, Want{Type: field.Type}, r.at), r.at)
+		value := passedOn(u.fit(r.value, Want{Type: field.Type}, r.at), r.at)
 		if value.OK() && field.Type.Words() == 0 {
 			value = r.at.Report("return one of its elements", "a function cannot return %v", field.Type)
 		}
@@ -173,6 +175,7 @@ func (u *unit) result(run func(*Frame)) *Expr {
 		run(f)
 		return memory(f)
 	})
+	e.MayBeUnknown = slices.ContainsFunc(u.results, func(r *exit) bool { return r.value.MayBeUnknown })
 	if u.acted {
 		e.Do = run
 	}

@@ -270,6 +270,9 @@ func (u *unit) element(n *syntax.IndexExpr) *Expr {
 	e := field.Load(memory)
 	if element.Kind == Record {
 		e.Record = memory // saves a call
+		if !i.Drifts {
+			e.Keeps = list.Keeps
+		}
 	}
 	if list.variable != nil && list.variable.Order == nil {
 		e.Assign = func(value *Expr) func(*Frame) {

@@ -16,12 +16,15 @@ type Layout struct {
 	Size uintptr
 	// Derived lists what else may follow a dot.
 	Derived []Derived
+	// Complete, unless nil, is given each reading of a field, except in Frame.It. It says how the
+	// field changes if the record has Expr.Keeps, and what it is if the record stands for nothing.
+	Complete func(record *Expr, field Field, value *Expr)
 }
 
 // Derived is a value that is computed from a record.
 type Derived struct {
 	Name, Doc string
-	Get       func(record Memory) *Expr
+	Get       func(record *Expr, in Scope) *Expr
 }
 
 // Field is a field of a record, or a variable.

@@ -188,6 +188,9 @@ func compare(at Place, op syntax.Token, a, b *Expr) *Expr {
 		return not(compare(at, syntax.EQL, a, b))
 	case op == syntax.EQL && kind == Number:
 		e.Bool = equalNumbers(a, b)
+		if b.Const && math.IsInf(b.Number(nil), 0) { // a number can only jump to inf
+			e.Next = NextJump(a)
+		}
 	case op == syntax.EQL && kind == Bool:
 		e.Bool = equal(a.Bool, b.Bool)
 	case op == syntax.EQL && kind == Handle:
@@ -201,7 +204,9 @@ func compare(at Place, op syntax.Token, a, b *Expr) *Expr {
 		if at.Decides(a, b) {
 			e.Bool = tracedOrder(op, a, b)
 		}
-		e.Next = nextChange(op, a, b, e.Bool)
+		e = e.From(a, b)
+		e.nextChange(op, a, b)
+		return e
 	}
 	return e.From(a, b)
 }
@@ -275,6 +280,10 @@ func arithmetic(at Place, op syntax.Token, a, b *Expr) *Expr {
 	}
 	if !possible {
 		return at.Report("check the units", "the unit of the result has too high an exponent")
+	}
+	e.Forecast = forecastOfTwo(boundOf(op), a, b)
+	if op == syntax.SLASHSLASH {
+		e.changesInSteps()
 	}
 	return e.From(a, b)
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/rounding"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -263,9 +264,15 @@ func TestALinearConditionChangesAtTheTickThatItNames(t *testing.T) {
 }
 
 func TestAConditionThatCannotBeWaitedForIsRefused(t *testing.T) {
-	for _, text := range []string{"now == 5 s", "now * now > 1 s2", "now % (2 s) > 1 s", "chance(0.5)", "max(now, 1 s) > 2 s"} {
+	for _, text := range []string{"now == 5 s", "now % (2 s) == 1 s", "chance(0.5)", "now in [1 s, 2 s]"} {
 		var problems []string
-		if new(Compiler).Condition(sourceOf(text, &problems), variables{}).OK() || !strings.Contains(problems[0], `"every" and "if"`) {
+		source := sourceOf(text, &problems)
+		source.Warn = func(offset int, code, help, problem string) {
+			if code == warning.Refused {
+				source.Report(offset, help, problem)
+			}
+		}
+		if new(Compiler).Condition(source, variables{}); len(problems) != 1 || !strings.Contains(problems[0], `"every" and "if"`) {
 			t.Errorf("%s: %q", text, problems)
 		}
 	}

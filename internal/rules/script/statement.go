@@ -37,6 +37,8 @@ type local struct {
 	open bool
 	// usesTimeOfDay is set once it has been given a value with Expr.usesTimeOfDay.
 	usesTimeOfDay bool
+	// mayBeUnknown is set once it has been given a value with Expr.MayBeUnknown.
+	mayBeUnknown bool
 	// isHidden is set for a count of a loop that waits, and isRecord for "it" in a process.
 	isHidden, isRecord bool
 }
@@ -233,6 +235,7 @@ func (u *unit) read(l *local, at Place) *Expr {
 	e := l.slot.load(l.field.Type)
 	e.closed = true
 	e.usesTimeOfDay = l.usesTimeOfDay
+	e.MayBeUnknown = l.mayBeUnknown
 	if l.open {
 		e.adopt = func(t Type) *Expr {
 			if l.open {
@@ -284,7 +287,9 @@ func (u *unit) assign(s *syntax.AssignStmt) func(*Frame) {
 		u.start(s.LHS).Report("call the function under \"do\"",
 			"this has a side effect, but only a value is expected here")
 	}
-	value := u.Read(func() *Expr { return u.assignedValue(s, Want{Type: target.Type, Choices: target.Choices}) })
+	value := u.Read(func() *Expr {
+		return Checked(u.assignedValue(s, Want{Type: target.Type, Choices: target.Choices}), u.start(s.RHS))
+	})
 	if !target.OK() || !value.OK() {
 		return nil
 	}
@@ -316,7 +321,7 @@ func (u *unit) assignLocal(id *syntax.Ident, s *syntax.AssignStmt) func(*Frame) 
 	if l != nil && !l.open {
 		want.Type = l.field.Type
 	}
-	value := u.assignedValue(s, want)
+	value := passedOn(u.assignedValue(s, want), u.start(s.RHS))
 	if l != nil && want.Type.Kind == Invalid && !FitsAnyUnit(value) {
 		if l.open && value.Type.Kind == Number {
 			l.field.Type, l.open = value.Type, false
@@ -334,6 +339,7 @@ func (u *unit) assignLocal(id *syntax.Ident, s *syntax.AssignStmt) func(*Frame) 
 	}
 	l.open = l.open || (isNew && FitsAnyUnit(value))
 	l.usesTimeOfDay = l.usesTimeOfDay || value.usesTimeOfDay
+	l.mayBeUnknown = l.mayBeUnknown || value.MayBeUnknown
 	l.read = wasRead // x += 1 alone is no use of x
 	return l.slot.store(value)
 }
@@ -349,7 +355,7 @@ func (u *unit) assignedValue(s *syntax.AssignStmt, want Want) *Expr {
 			Y:     s.RHS,
 		}
 	}
-	return Checked(u.fit(u.expr(value, want), want, u.start(s.RHS)), u.start(s.RHS))
+	return u.fit(u.expr(value, want), want, u.start(s.RHS))
 }
 
 // Checked returns e with a test that it is a number, for a value that is stored or passed on.
@@ -359,10 +365,14 @@ func Checked(e *Expr, at Place) *Expr {
 	}
 	checked, value := *e, e.Number
 	checked.Const = false
+	problem := "the value is not a number (as after inf - inf) or is unknown: first test for inf, or use known(...)"
+	if e.MayBeUnknown {
+		problem = "the value is unknown, as are those of a contact or track if there is none: first test it with known(...)"
+	}
 	checked.Number = func(f *Frame) float64 {
 		x := value(f)
 		if math.IsNaN(x) {
-			at.Fail(f, "the value is not a number (as after inf - inf) or is unknown: first test for inf, or use known(...)")
+			at.Fail(f, "%s", problem)
 		}
 		return x
 	}
@@ -370,6 +380,21 @@ func Checked(e *Expr, at Place) *Expr {
 		return checked.From()
 	}
 	return &checked
+}
+
+// passedOn is Checked for a value that stays within a script, where it may be unknown.
+func passedOn(e *Expr, at Place) *Expr {
+	if !e.MayBeUnknown || e.Type.Kind != Number {
+		return Checked(e, at)
+	}
+	passed, value := *e, e.Number
+	passed.Number = func(f *Frame) float64 {
+		if x := value(f); !math.IsNaN(x) {
+			return x
+		}
+		return math.NaN() // a process stores its locals, and the bits of a computed NaN differ on arm64
+	}
+	return &passed
 }
 
 func (u *unit) branch(s *syntax.IfStmt) statement {

@@ -133,6 +133,7 @@ func (t *Table) Compile(c *Call) *Expr {
 			"%s has observed values, and no keys", c.Name)
 	}
 	c.Takes("key")
+	c.takesUnknown = true
 	e := (&Expr{Type: t.Value}).Within(t.low, t.high)
 	if t.Key.Kind == Number {
 		key := t.numberKey(c)
@@ -143,18 +144,12 @@ func (t *Table) Compile(c *Call) *Expr {
 				t.traceRow(f.Trace, x)
 			}
 			y := t.at(x)
-			if math.IsNaN(y) {
+			if math.IsNaN(y) && !math.IsNaN(x) {
 				c.Fail(f, lacks, c.Name, x, strings.TrimRight(" "+t.Key.Dim.Unit(), " "))
 			}
 			return y
 		}
-		if key.Rate != nil {
-			e.Cross = func(float64) func(*Frame, float64) sim.Time { return t.crossing(key, e) }
-		}
-		if key.Rate != nil && key.Drifts && !key.fleeting && !t.Linear {
-			e.Next = func(f *Frame) sim.Time { return t.endOfRow(f, key) }
-			e.RowEnds = append(e.RowEnds, e.Next)
-		}
+		t.follow(e, key)
 		return e.From(key)
 	}
 	key := c.Arg("key", Type{}, t.names...)
@@ -181,6 +176,26 @@ func (t *Table) Compile(c *Call) *Expr {
 	return e.From(key)
 }
 
+// follow says how a value of the table changes with its key.
+func (t *Table) follow(value, key *Expr) {
+	forecast := forecastOfOne(t.bound, key)
+	switch {
+	case forecast == nil || key.Rate == nil:
+		value.Forecast = forecast
+		if !t.Linear {
+			value.changesInSteps()
+		}
+	case t.Linear: // one row at a time, since a search would never leave a table that repeats
+		value.Forecast = func(f *Frame) (Curve, sim.Time) {
+			curve, until := forecast(f)
+			return curve, min(until, t.endOfRow(f, key))
+		}
+	default:
+		value.Next = func(f *Frame) sim.Time { return t.endOfRow(f, key) }
+		value.RowEnds = append(value.RowEnds, value.Next)
+	}
+}
+
 // endOfRow returns the time at which a key that is linear in time reaches another row.
 func (t *Table) endOfRow(f *Frame, key *Expr) sim.Time {
 	speed := key.Rate(f)
@@ -196,25 +211,4 @@ func (t *Table) endOfRow(f *Frame, key *Expr) sim.Time {
 		_, laterPeriod, k := t.place(key.Number(f))
 		return laterPeriod == period && k == i
 	}, true, f.Now.Add(max(sim.FromSeconds((t.Rows[ahead].Key-at)/speed), 1)))
-}
-
-// crossing implements Expr.Cross for a value whose key is linear in time. The value is monotonic
-// between two rows, so the search ends at the next row.
-func (t *Table) crossing(key, value *Expr) func(*Frame, float64) sim.Time {
-	return func(f *Frame, level float64) sim.Time {
-		now := f.Now
-		end := t.endOfRow(f, key)
-		if end == sim.Never {
-			return sim.Never
-		}
-		below := func(f *Frame) bool { return value.Number(f) <= level }
-		was := below(f)
-		f.Now = end - 1
-		passes := below(f) != was
-		f.Now = now
-		if passes {
-			return firstChange(f, below, was, end-1)
-		}
-		return end
-	}
 }

@@ -33,11 +33,17 @@ func It(l *Layout) *Expr {
 }
 
 // FieldOfIt compiles a field of the record in Frame.It.
-func FieldOfIt(l *Layout, f Field) *Expr { return It(l).field(f) }
+func FieldOfIt(l *Layout, f Field) *Expr { return It(l).Field(f) }
 
-// field compiles the reading of a field of the record e.
-func (e *Expr) field(f Field) *Expr {
-	value := f.Load(e.Record)
+// IsIt reports whether the value is Frame.It or a part of it, which lasts only for one event.
+func (e *Expr) IsIt() bool { return e.inIt }
+
+// Field compiles the reading of a field of the record e.
+func (e *Expr) Field(f Field) *Expr {
+	value := f.Load(e.Record).DriftsWith(e)
+	if complete := e.Type.Layout.Complete; complete != nil && !e.inIt {
+		complete(e, f, value)
+	}
 	if e.inIt {
 		record := e.reads[0]
 		from := record.From + f.Offset

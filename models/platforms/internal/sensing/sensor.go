@@ -269,7 +269,7 @@ func (s *sensor) declareNames() {
 	platform.Attribute(s.slot, "count", "", "the number of contacts",
 		s.countHeld)
 	const contactsDoc = "its contacts, as last detected or, without scans, in their current state"
-	const nearestDoc = "the nearest contact; if there is none, its id is nobody and its distance is inf"
+	const nearestDoc = "the nearest contact; if there is none, its id is nobody, its distance is inf, and the rest is unknown"
 	if s.hasEquation() {
 		s.contacts = platform.Attribute(s.slot, "contacts", "", contactsDoc, s.detections).OnDemand()
 		s.nearest = platform.Attribute(s.slot, "nearest", "", nearestDoc, func(p *platform.Platform) detection { return s.withSNR(p, s.closest(p)) }).OnDemand()
@@ -279,8 +279,10 @@ func (s *sensor) declareNames() {
 	}
 	s.contacts.Length(s.countLast)
 	if s.Follows() {
-		s.contacts.Drifts()
-		s.nearest.Drifts()
+		s.contacts.Follows(nil)
+		s.nearest.Follows(func(p *platform.Platform) sim.Time {
+			return p.NextNearer(s.state.Of(p).motions, func() sim.EntityID { return s.closest(p).ID })
+		})
 	}
 	platform.Function(s.slot, "holds", "", "whether a platform is one of its contacts",
 		func(p *platform.Platform, a builtin.Whom) bool {

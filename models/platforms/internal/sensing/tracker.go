@@ -24,8 +24,8 @@ type trackerSettings struct {
 // track is a track as rules know it.
 type track struct {
 	platform.Contact
-	Hits  int      `param:"hits" doc:"the number of detections and reports that it has received"`
-	Began sim.Time `param:"began" doc:"the time of the first hit"`
+	Hits  int      `param:"hits" drift:"none" doc:"the number of detections and reports that it has received"`
+	Began sim.Time `param:"began" drift:"none" doc:"the time of the first hit"`
 }
 
 type keptTrack struct {
@@ -146,20 +146,23 @@ func (t *tracker) declareNames() {
 			list = append(list, t.predicted(p, k))
 		}
 		return list
-	}).Drifts().Length(t.count)
+	}).Follows(nil).Length(t.count)
 	t.nearest = platform.Attribute(t.slot, "nearest", "",
-		"the nearest track; if there is none, its id is nobody and its distance is inf", t.closest).Drifts()
+		"the nearest track; if there is none, its id is nobody, its distance is inf, and the rest is unknown", t.closest)
+	t.nearest.Follows(func(p *platform.Platform) sim.Time {
+		return p.NextNearer(t.state.Of(p).motions, func() sim.EntityID { return t.closest(p).ID })
+	})
 	platform.Function(t.slot, "holds", "", "whether it has a track of a platform",
 		func(p *platform.Platform, a builtin.Whom) bool {
 			return confirmed(p, a.ID) != nil
 		})
-	platform.Function(t.slot, "track", "", "the track of a platform; if there is none, its id is nobody and its distance "+
-		"is inf", func(p *platform.Platform, a builtin.Whom) track {
+	platform.Function(t.slot, "track", "", "the track of a platform; if there is none, its id is nobody, its distance "+
+		"is inf, and the rest is unknown", func(p *platform.Platform, a builtin.Whom) track {
 		if k := confirmed(p, a.ID); k != nil {
 			return t.predicted(p, k)
 		}
 		return t.untold(track{Contact: platform.Contact{Distance: math.Inf(1)}})
-	}).Drifts()
+	}).Follows(nil)
 	platform.Command(t.slot, "drop", "drops the track of a platform, if there is one",
 		func(p *platform.Platform, a builtin.Whom) {
 			state := t.state.Of(p)

@@ -1,0 +1,279 @@
+package platform
+
+import (
+	"math"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
+)
+
+// This file bounds what is measured along known motions. Each measure is computed at both ends of a
+// time. In between, it strays from them by no more than an eighth of its second derivative times the
+// square of the time, and that derivative follows from the angle by which the line of sight can turn.
+
+// safety covers the products of small angles that the bounds leave out.
+const safety = 4
+
+// pair is two motions, neither of which starts or stops while it is used.
+type pair struct {
+	*geometry
+	own, other sim.Motion
+	// reported is the motion that a contact tells, also if its position stays where it was seen.
+	reported sim.Motion
+}
+
+// pairOf returns a pair, and the time until which it can be used.
+func (g *geometry) pairOf(own, other sim.Motion, now sim.Time) (pair, sim.Time) {
+	until := min(nextStartOrStop(own, now), nextStartOrStop(other, now))
+	spec := g.space.Spec()
+	if spec.Kind != sim.Torus {
+		return pair{geometry: g, own: own, other: other}, until
+	}
+	// The short way round a torus changes sides at half of its size.
+	way := minus(g.space.Position(other, now), g.space.Position(own, now))
+	velocity := minus(g.space.Velocity(other, now), g.space.Velocity(own, now))
+	for axis := range spec.Dims {
+		v, size := coordinate(velocity, axis), coordinate(minus(spec.Bounds.Max, spec.Bounds.Min), axis)
+		if spec.Periodic[axis] && math.Abs(v) > 0 {
+			rest := math.Copysign(size/2, v) - math.Remainder(coordinate(way, axis), size)
+			until = min(until, now.Add(max(sim.FromSeconds(rest/v), 1)))
+		}
+	}
+	return pair{geometry: g, own: own, other: other}, until
+}
+
+func minus(a, b sim.Vec) sim.Vec { return a.Plus(b.Times(-1)) }
+
+func coordinate(v sim.Vec, axis int) float64 { return [...]float64{v.X, v.Y, v.Z}[axis] }
+
+func nextStartOrStop(m sim.Motion, now sim.Time) sim.Time {
+	switch {
+	case !m.Moving() || now >= m.Stop:
+		return sim.Never
+	case now < m.Start:
+		return m.Start
+	}
+	return m.Stop
+}
+
+// levelled returns the pair as it is seen from above.
+func (p pair) levelled() pair {
+	p.own.From.Z, p.own.Vel.Z = 0, 0
+	p.other.From.Z, p.other.Vel.Z = 0, 0
+	return p
+}
+
+// passage bounds how a pair moves during a time.
+type passage struct {
+	// first and last are the lengths of the line between the two at the start and at the end.
+	first, last float64
+	// shift is how far one moves relative to the other, and speeds is the sum of their speeds.
+	shift, speeds float64
+	// clearance is the least length of the line, or less where the earth bends the motions more.
+	clearance float64
+	// north is the angle in radians by which north turns for the two.
+	north float64
+}
+
+// passage measures the line between the two with length.
+func (p pair) passage(from, to sim.Time, length func(a, b sim.Vec) float64) (s passage) {
+	a, b := p.space.Position(p.own, from), p.space.Position(p.other, from)
+	u, v := p.space.Velocity(p.own, from), p.space.Velocity(p.other, from)
+	seconds := to.Sub(from).Seconds()
+	s.first = length(a, b)
+	s.last = length(p.space.Position(p.own, to), p.space.Position(p.other, to))
+	if !p.earth {
+		s.speeds = u.Length() + v.Length()
+		s.shift = fp.Unfused(minus(v, u).Length() * seconds)
+		s.clearance = (s.first + s.last - s.shift) / 2
+		return s
+	}
+	highest := max(a.Z, b.Z, 0) + fp.Unfused(max(u.Z, v.Z, 0)*seconds)
+	scale := 1 + highest/spatial.EarthRadius
+	s.speeds = fp.Unfused((math.Abs(u.Y)+math.Abs(v.Y))*scale) + math.Abs(u.Z) + math.Abs(v.Z)
+	way := fp.Unfused(s.speeds * seconds)
+	s.north = turnOfNorth(a.Y, u.Y*seconds) + turnOfNorth(b.Y, v.Y*seconds)
+	// The velocities are given by the axes at two places, which differ by up to this angle.
+	skew := turnOfNorth(a.Y, s.first+way)
+	relative := fp.Unfused(minus(p.eastNorthUp(v), p.eastNorthUp(u)).Length()*scale) + fp.Unfused(safety*s.speeds*skew)
+	s.shift = fp.Unfused(min(relative, s.speeds) * seconds)
+	if s.speeds == 0 {
+		s.shift = 0
+	}
+	toAntipode := fp.Unfused(math.Pi*spatial.EarthRadius) - p.space.Distance(a, b) - way
+	s.clearance = min((s.first+s.last-s.shift)/2, toAntipode, spatial.EarthRadius)
+	return s
+}
+
+// eastNorthUp converts a velocity on the earth.
+func (g *geometry) eastNorthUp(v sim.Vec) sim.Vec {
+	sin, cos := fp.Sincos(v.X * degree)
+	return sim.Vec{X: fp.Unfused(v.Y * sin), Y: fp.Unfused(v.Y * cos), Z: v.Z}
+}
+
+// turnOfNorth bounds the angle in radians by which north and the vertical turn along a way in metres
+// from a latitude. It is inf if the way may pass a pole.
+func turnOfNorth(latitude, way float64) float64 {
+	if way == 0 {
+		return 0
+	}
+	angle := math.Abs(way) / spatial.EarthRadius
+	highest := fp.Unfused(math.Abs(latitude)*degree) + angle
+	if highest >= math.Pi/2 {
+		return math.Inf(1)
+	}
+	return angle / fp.Cos(highest)
+}
+
+// turn bounds the angle in radians by which the line of sight turns.
+func (s passage) turn() float64 {
+	if s.shift == 0 {
+		return s.north
+	}
+	return s.north + s.shift/max(s.clearance, 0)
+}
+
+// stray bounds how far a direction gets beyond its values at the ends, in radians, if it turns by
+// up to an angle.
+func stray(turn float64) float64 { return fp.Unfused(safety * turn * turn / 8) }
+
+// distance returns the curve of a distance as length measures it.
+func (p pair) distance(length func(a, b sim.Vec) float64) script.Curve {
+	return func(from, to sim.Time) script.Interval {
+		s := p.passage(from, to, length)
+		slack := s.shift / 2
+		if s.clearance > 0 {
+			slack = min(slack, fp.Unfused(safety*s.shift*s.shift/s.clearance/8))
+		}
+		d := script.Between(s.first, s.last, slack)
+		d.Low = max(d.Low, 0)
+		if !p.earth { // along straight lines, a distance has no peak
+			d.High = max(s.first, s.last)
+		}
+		return d
+	}
+}
+
+func (g *geometry) slantRange(from, to sim.Vec) float64 {
+	length, _ := g.Sight(from, to)
+	return length
+}
+
+// groundDistance returns the curve of spatial.Space.Distance.
+func (p pair) groundDistance() script.Curve {
+	if p.earth {
+		p = p.levelled()
+	}
+	return p.distance(p.space.Distance)
+}
+
+// sensedDistance returns the curve of geometry.Range.
+func (p pair) sensedDistance() script.Curve {
+	if p.slant {
+		return p.distance(p.Range)
+	}
+	return p.groundDistance()
+}
+
+// measure is a number at any time, such as the bearing of a pair.
+type measure func(sim.Time) float64
+
+// compassStray bounds the stray of a direction over the ground, in degrees.
+func (p pair) compassStray(from, to sim.Time) float64 {
+	return stray(p.levelled().passage(from, to, p.space.Distance).turn()) / degree
+}
+
+func (p pair) bearing(at measure) script.Curve {
+	return func(from, to sim.Time) script.Interval {
+		return onCompass(at(from), at(to), p.compassStray(from, to), 0)
+	}
+}
+
+// plainBearing returns the curve of geometry.Bearing.
+func (p pair) plainBearing() script.Curve {
+	return p.bearing(func(t sim.Time) float64 {
+		return p.Bearing(p.space.Position(p.own, t), p.space.Position(p.other, t))
+	})
+}
+
+// onCompass bounds an angle that wraps around from low + 360 to low.
+func onCompass(first, last, slack, low float64) script.Interval {
+	x := script.Between(first, last, slack)
+	if x.High-x.Low > 90 || x.Low < low || x.High > low+360 {
+		return script.Interval{Low: low, High: low + 360}
+	}
+	return x
+}
+
+// aspect returns the curve of an angle between two directions, which bends at 0 and 180 degrees.
+func (p pair) aspect(at measure) script.Curve {
+	return func(from, to sim.Time) script.Interval {
+		turn := p.levelled().passage(from, to, p.space.Distance).turn()
+		first, last := at(from), at(to)
+		slack := fp.Unfused(turn / degree)
+		if slack < first && first < 180-slack {
+			slack = min(slack, stray(turn)/degree)
+		}
+		x := script.Between(first, last, slack)
+		return script.Interval{Low: max(x.Low, 0), High: min(x.High, 180)}
+	}
+}
+
+// elevation returns the curve of an angle above the horizontal, which bends straight overhead.
+func (p pair) elevation(at measure) script.Curve {
+	return func(from, to sim.Time) script.Interval {
+		turn := p.passage(from, to, p.slantRange).turn()
+		overGround := p.levelled().passage(from, to, p.space.Distance).turn()
+		x := script.Between(at(from), at(to), min(turn, stray(max(turn, overGround)))/degree)
+		return script.Interval{Low: max(x.Low, -90), High: min(x.High, 90)}
+	}
+}
+
+// rangeRate returns the curve of a velocity along the line of sight.
+func (p pair) rangeRate(at measure) script.Curve {
+	m := p.reported
+	speed := fp.Unfused(p.space.Speed(m)*(1+max(m.From.Z, 0)/spatial.EarthRadius)) + math.Abs(m.Vel.Z)
+	return func(from, to sim.Time) script.Interval {
+		s := p.passage(from, to, p.slantRange)
+		return script.Between(at(from), at(to), fp.Unfused((s.speeds+speed)*min(stray(s.turn()), 2)))
+	}
+}
+
+// strayOnEarth bounds the stray of the course and the coordinates of a motion, in degrees.
+func (g *geometry) strayOnEarth(m sim.Motion, from, to sim.Time) float64 {
+	way := g.Speed(m, from) * to.Sub(from).Seconds()
+	return stray(turnOfNorth(g.space.Position(m, from).Y, way)) / degree
+}
+
+// courseCurve returns the curve of Course on the earth, for a motion that neither starts nor stops.
+func (g *geometry) courseCurve(m sim.Motion) script.Curve {
+	return func(from, to sim.Time) script.Interval {
+		return onCompass(g.Course(m, from), g.Course(m, to), g.strayOnEarth(m, from, to), 0)
+	}
+}
+
+// coordinateCurve returns the curve of a coordinate, for a motion that neither starts nor stops.
+func (g *geometry) coordinateCurve(m sim.Motion, axis int) script.Curve {
+	spec := g.space.Spec()
+	low, high := coordinate(spec.Bounds.Min, axis), coordinate(spec.Bounds.Max, axis)
+	return func(from, to sim.Time) script.Interval {
+		first, last := coordinate(g.space.Position(m, from), axis), coordinate(g.space.Position(m, to), axis)
+		seconds := to.Sub(from).Seconds()
+		switch {
+		case g.earth && axis == 0:
+			return onCompass(first, last, g.strayOnEarth(m, from, to), -180)
+		case g.earth && axis == 1:
+			way := g.Speed(m, from) * seconds / spatial.EarthRadius / degree
+			x := script.Between(first, last, min(way, g.strayOnEarth(m, from, to)))
+			return script.Interval{Low: max(x.Low, -90), High: min(x.High, 90)}
+		case spec.Kind == sim.Torus && spec.Periodic[axis]:
+			way := fp.Unfused(coordinate(g.space.Velocity(m, from), axis) * seconds)
+			if math.Abs(first+way-last) > (high-low)/2 {
+				return script.Interval{Low: low, High: high, Rough: true}
+			}
+		}
+		return script.Between(first, last, 0)
+	}
+}
