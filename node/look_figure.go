@@ -87,10 +87,13 @@ func (r inspector) course(slot uint32, t sim.Time) float64 {
 		return 0
 	}
 	m := r.view.latest(slot)
-	if !m.Moving() {
+	if m.Vel == (sim.Vec{}) {
 		return 0
 	}
-	v := r.world.space.Velocity(m, min(max(t, m.Start), m.Stop-1))
+	v := m.Vel // A motion that stops as it starts may have a velocity to keep its heading.
+	if m.Stop != m.Start {
+		v = r.world.space.Velocity(m, min(max(t, m.Start), m.Stop-1))
+	}
 	if r.view.queries.earth {
 		return v.X
 	}

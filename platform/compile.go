@@ -262,8 +262,10 @@ func (c *compiler) defineHandlers() {
 	if len(w.templates) == 0 {
 		return // only services have entities
 	}
+	w.end = c.builder.PeekEnd()
 	w.public = sim.DefinePublic[public](c.builder)
 	w.wake = defineEvent(c, "condition", sim.State, func(p *Platform, _ sim.None) {
+		p.noteForecast(nil)
 		// A fork adds an extra wake event before the wake event that the platform is waiting for.
 		if state := p.template.ruling.Of(p); state.Wake.At <= p.Now() {
 			state.Wake = sim.Ref{}

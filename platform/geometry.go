@@ -44,7 +44,10 @@ func (g *geometry) Speed(m sim.Motion, t sim.Time) float64 {
 // Course returns the direction of a motion at a time, in degrees clockwise from north, which is the
 // y axis of a plane. After the motion has stopped, Course returns its last direction.
 func (g *geometry) Course(m sim.Motion, t sim.Time) float64 {
-	v := g.space.Velocity(m, max(m.Start, min(t, m.Stop-1)))
+	v := m.Vel // A motion that stops as it starts has a velocity only to keep the course.
+	if m.Stop != m.Start {
+		v = g.space.Velocity(m, max(m.Start, min(t, m.Stop-1)))
+	}
 	if g.earth {
 		return v.X
 	}

@@ -155,6 +155,12 @@ type Store interface {
 	Emptied() Signal[sim.None]
 	// Refilled is raised when Add has raised the level, or the store has become full.
 	Refilled() Signal[sim.None]
+	// Inflow returns what flows in per second, before the loads. That is all an empty store can give.
+	Inflow(p *Platform) float64
+	// Revived is raised when an empty store has been given an amount, or another Inflow.
+	Revived() Signal[sim.None]
+	// Lack tells scripts that a part has begun to need more than the empty store can give.
+	Lack(p *Platform)
 }
 
 // Terrain is the ground. Like all services, it is called from many goroutines and never changes.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/warning"
@@ -127,7 +128,30 @@ func (s *Slot) refuseMissedChange(n Number) {
 	case !n.canBeFollowed():
 		n.node.Warn(warning.Refused, s.changeHelp(f, n),
 			"%s cannot follow %s, which changes it gradually or at unknown times", name, cause)
+	default:
+		s.refuseRivalCommand(f, n)
 	}
+}
+
+// refuseRivalCommand refuses a setting whose changes would undo a command for the same value, where
+// the author cannot be taken to mean that: the setting changes by itself, or a script restores it
+// and so expects the command to last. A rota is exempt from the first, since each row begins a shift.
+func (s *Slot) refuseRivalCommand(f reflect.StructField, n Number) {
+	command := firstWith(s.members, func(m *Member) bool { return m.name == f.Tag.Get("command") })
+	if command == nil || command.uses == nil {
+		return
+	}
+	isRota := s.part.Name == "resource" && n.expr.Clocked
+	isRestored := slices.ContainsFunc(command.uses, func(u Use) bool { return u.at.PassesOnly(n.node.Text()) })
+	if !isRestored && (isRota || !n.drifts()) {
+		return
+	}
+	call := s.name + "." + command.name
+	n.node.Warn(warning.Refused,
+		fmt.Sprintf("write %q here, and set the variables manual and wanted in place of %s",
+			"wanted if manual else "+n.node.Text(), call),
+		"%s changes with %s, and each change would silently undo what %s has set",
+		settingName(f), cmp.Or(n.inputs.drifting(), n.inputs.changedByEvents(), "the time"), call)
 }
 
 const stepsHelp = `a table can have "between: step"`

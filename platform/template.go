@@ -55,6 +55,7 @@ type template struct {
 	deck    State[deck]
 	ride    State[ride]
 	lineage State[lineage]
+	pace    State[pace]
 	ties    ties
 	// late is defined only if a rule awaits a LateChange.
 	late State[lateChanges]
@@ -133,14 +134,12 @@ func (t *template) addUndigestedFields() {
 	if t.ordersByBirth() {
 		t.birth = State[Birth]{t, t.addField(schema.BirthField, reflect.TypeFor[Birth]())}
 	}
-	if t.machine != nil || t.setters != nil {
-		t.addStatistics()
-	}
+	t.addStatistics()
 	t.size = size // which reaches the digest in the payload that launches a passenger
 }
 
 // addStatistics adds one field that begins with a machineState and goes on with the states of
-// the setters, as far as the template has these.
+// the setters, as far as the template has these. It ends with the pace.
 func (t *template) addStatistics() {
 	var fields []reflect.StructField
 	if t.machine != nil {
@@ -150,8 +149,10 @@ func (t *template) addStatistics() {
 	if t.setters != nil {
 		fields = append(fields, reflect.StructField{Name: "Levels", Type: reflect.ArrayOf(len(t.setters), level)})
 	}
+	fields = append(fields, reflect.StructField{Name: "Pace", Type: reflect.TypeFor[pace](), Tag: `default:""`})
 	all := reflect.StructOf(fields)
 	offset := t.addField(schema.UndigestedField, all)
+	t.pace = State[pace]{t, offset + all.Field(len(fields)-1).Offset}
 	if t.machine != nil {
 		t.machine.state = State[machineState]{t, offset}
 	}

@@ -142,7 +142,7 @@ func (s *Slot) Watch(z Zone) *Watch {
 		radius:   z.Radius,
 		told:     timedWith(s.label(), w.told),
 	})
-	w.wake = DefineEvent(s, "crossing", sim.Interaction, w.woken)
+	w.wake = DefineForecast(s, "crossing", w.woken)
 	s.OnStart(w.restart)
 	s.OnSwitch(func(p *Platform, _ bool) { w.restart(p) })
 	s.OnChange(w.Refresh)

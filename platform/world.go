@@ -36,6 +36,8 @@ type World struct {
 	usualDelay sim.Duration
 	// leastDelay is the least delay of any event for another platform: the engine's lookahead.
 	leastDelay sim.Duration
+	// end is that of the run. No state or event may depend on it, since a run can be continued.
+	end sim.Time
 	// topSpeed is the highest speed that a part or a recorded track has, in m/s.
 	topSpeed float64
 

@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/rounding"
 	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -26,11 +27,35 @@ type storeState struct {
 	Bound sim.Ref
 }
 
+// flow returns the change of the level in a second, if no bound is in the way.
+func (s *storeState) flow() float64 {
+	if rounding.Amount.Equal(-s.Drain, s.Load) {
+		return 0
+	}
+	return -(s.Drain + s.Load)
+}
+
+func (s *storeState) inflow() float64 {
+	if !s.Working {
+		return 0
+	}
+	return max(-s.Drain, 0)
+}
+
+// upTo limits a level to the capacity, which it also reaches if only rounding is missing.
+func upTo(capacity, level float64) float64 {
+	if rounding.Amount.AtMost(capacity, level) {
+		return capacity
+	}
+	return level
+}
+
 type store struct {
 	slot                    *platform.Slot
 	state                   platform.State[storeState]
 	bound                   sim.Event[sim.None]
 	emptied, full, refilled platform.Signal[sim.None]
+	revived                 platform.Signal[sim.None]
 }
 
 func StorePart() platform.Part {
@@ -44,11 +69,11 @@ func StorePart() platform.Part {
 }
 
 func installStore(slot *platform.Slot, set *storeSettings) {
-	s := &store{slot: slot, state: platform.DefineState[storeState](slot),
-		emptied:  platform.DefineSignal[sim.None](slot, "empty", "it has become empty, or a command drains it while it is empty"),
-		full:     platform.DefineSignal[sim.None](slot, "full", "it has become full, or a command fills it while it is full"),
+	s := &store{slot: slot, state: platform.DefineState[storeState](slot), revived: platform.NewSignal[sim.None](),
+		emptied:  platform.DefineSignal[sim.None](slot, "empty", "it has become empty, or a command, a mover or its first drain begins to draw on it while it is empty"),
+		full:     platform.DefineSignal[sim.None](slot, "full", "it has become full, or a command or its first drain begins to fill it while it is full"),
 		refilled: platform.DefineSignal[sim.None](slot, "refilled", "an amount has been added, or it has become full")}
-	s.bound = platform.DefineEvent(slot, "bound", sim.Interaction, func(p *platform.Platform, _ sim.None) {
+	s.bound = platform.DefineForecast(slot, "bound", func(p *platform.Platform, _ sim.None) {
 		s.state.Of(p).Bound = sim.Ref{}
 		s.Add(p, 0)
 	})
@@ -61,7 +86,7 @@ func installStore(slot *platform.Slot, set *storeSettings) {
 		"or add a rule such as \"on: " + slot.Name() + ".empty\"")
 	least, _ := set.Level.Range()
 	if set.Capacity.Given() {
-		if _, most := set.Capacity.Range(); least > most {
+		if _, most := set.Capacity.Range(); rounding.Amount.Less(most, least) {
 			slot.Setting("level").Errorf("reduce it, or increase the capacity", "the level is more than the capacity")
 		}
 	}
@@ -70,10 +95,11 @@ func installStore(slot *platform.Slot, set *storeSettings) {
 		state.Capacity = set.Capacity.Of(p)
 		state.Level, state.Since = state.Capacity, p.Now()
 		if set.Level.Given() {
-			state.Level = min(set.Level.Of(p), state.Capacity)
+			state.Level = upTo(state.Capacity, set.Level.Of(p))
 		}
 		state.Drain, state.Working = set.Drain.Of(p), slot.Working(p)
 		s.Add(p, 0)
+		s.tellFirstBound(p)
 	})
 	slot.OnSwitch(func(p *platform.Platform, working bool) {
 		s.change(p, func(state *storeState) { state.Working = working })
@@ -81,7 +107,7 @@ func installStore(slot *platform.Slot, set *storeSettings) {
 	slot.Follow("capacity", set.Capacity, func(p *platform.Platform) {
 		s.change(p, func(state *storeState) {
 			state.Capacity = set.Capacity.Of(p)
-			state.Level = min(state.Level, state.Capacity)
+			state.Level = upTo(state.Capacity, state.Level)
 		})
 	})
 	slot.Follow("drain", set.Drain, func(p *platform.Platform) {
@@ -121,6 +147,19 @@ func (s *store) declareNames() {
 	})
 }
 
+// tellFirstBound raises full or empty for a store that starts at the bound to which it flows. The
+// rules and parts may still change that flow as they start.
+func (s *store) tellFirstBound(p *platform.Platform) {
+	if state := s.state.Of(p); state.Drain == 0 || s.rate(p) != 0 {
+		return
+	}
+	p.AtEnd(func() {
+		if state := s.state.Of(p); state.Working && state.Drain != 0 && !p.Removed() {
+			s.repeatBound(p, state.flow())
+		}
+	})
+}
+
 func (s *store) addByCommand(p *platform.Platform, amount float64) {
 	s.repeatBound(p, amount)
 	s.Add(p, amount)
@@ -151,11 +190,14 @@ func (s *store) repeatBound(p *platform.Platform, change float64) {
 func (s *store) Unit() string                        { return s.slot.Unit() }
 func (s *store) Emptied() platform.Signal[sim.None]  { return s.emptied }
 func (s *store) Refilled() platform.Signal[sim.None] { return s.refilled }
+func (s *store) Revived() platform.Signal[sim.None]  { return s.revived }
+func (s *store) Inflow(p *platform.Platform) float64 { return s.state.Of(p).inflow() }
+func (s *store) Lack(p *platform.Platform)           { s.repeatBound(p, -1) }
 
 // rate returns the change of the level in a second.
 func (s *store) rate(p *platform.Platform) float64 {
 	state := s.state.Of(p)
-	rate := -(state.Drain + state.Load)
+	rate := state.flow()
 	if !state.Working || (rate < 0 && state.Level == 0) || (rate > 0 && state.Level == state.Capacity) {
 		return 0
 	}
@@ -182,13 +224,17 @@ func (s *store) Level(p *platform.Platform) float64 {
 	case p.Now() >= s.until(p): // exactly, whatever the rounding
 		return max(0, math.Copysign(state.Capacity, rate))
 	}
-	return max(0, min(state.Level+fp.Unfused(rate*p.Now().Sub(state.Since).Seconds()), state.Capacity))
+	change := fp.Unfused(rate * p.Now().Sub(state.Since).Seconds())
+	return max(0, min(rounding.Sum(state.Level, change), state.Capacity))
 }
 
 func (s *store) Add(p *platform.Platform, amount float64) (added float64) {
 	s.change(p, func(state *storeState) {
 		before := state.Level
-		state.Level = max(0, min(before+amount, state.Capacity))
+		state.Level = max(0, rounding.Sum(before, amount))
+		if amount > 0 {
+			state.Level = upTo(state.Capacity, state.Level)
+		}
 		added = state.Level - before
 	})
 	if state := s.state.Of(p); added > 0 && state.Level < state.Capacity {
@@ -206,7 +252,11 @@ func (s *store) change(p *platform.Platform, apply func(*storeState)) {
 	state := s.state.Of(p)
 	s.setLevel(p, state.Level, s.Level(p))
 	before := state.Level
+	inflow := state.inflow()
 	apply(state)
+	if before == 0 && (state.Level > 0 || state.inflow() != inflow) {
+		s.revived.Raise(p, sim.None{})
+	}
 	s.setLevel(p, before, state.Level)
 	platform.Reschedule(p, s.bound, &state.Bound, s.until(p))
 }

@@ -70,8 +70,8 @@ func DriverPart() platform.Part {
 		Doc: "The driver moves in a straight line to the nearest point on a road, follows the roads to the point nearest " +
 			"its destination, and then moves straight to the destination. It obeys one-way restrictions and speed limits. " +
 			"On the roads of a roads service it queues with the traffic; on other roads, other vehicles do not slow it " +
-			"down. It stands still while it is not working, or while the store that supplies its consumption or drain is " +
-			"empty. If there is terrain, both ends of each edge lie on the ground.\n\n" +
+			"down. It stands still while it is not working, and draws on a store as a mover does. " +
+			"If there is terrain, both ends of each edge lie on the ground.\n\n" +
 			"A process can wait for a trip with wait(move.go(site)). The wait is true on arrival. Otherwise it.reason is " +
 			"no_way, empty or replaced.",
 		Example: "{is: driver, roads: town.geojson, speed: 50 km/h}",
@@ -83,7 +83,7 @@ func installDriver(slot *platform.Slot, set *driverSettings) {
 		arrived: platform.DefineSignal[tripEnd](slot, "arrived", "it has reached its destination"),
 		noWay: platform.DefineSignal[tripEnd](slot, "no_way",
 			"there is no route to its destination, and it has stopped; the run fails unless a rule handles this event, or a process waits for the command")}
-	d.reached = platform.DefineEvent(slot, "reached", sim.Interaction, func(p *platform.Platform, _ sim.None) {
+	d.reached = platform.DefineForecast(slot, "reached", func(p *platform.Platform, _ sim.None) {
 		state := d.state.Of(p)
 		state.Reached = sim.Ref{}
 		if d.queueing.allows(p, state, 0) {
@@ -155,20 +155,24 @@ func (d *driver) move(p *platform.Platform, m sim.Motion) {
 	state := d.state.Of(p)
 	state.Odometer = movement.Odometer(state.Odometer.Read(p))
 	p.Move(m)
-	d.supply.Draw(p, m)
 }
 
 func (d *driver) Stop(p *platform.Platform) {
+	d.cancel(p)
+	d.supply.Rest(p)
+}
+
+// cancel ends the trip. It leaves the load on the store, for which a new trip is no new need.
+func (d *driver) cancel(p *platform.Platform) {
 	d.ends.Replace(p)
 	state := d.state.Of(p)
 	state.Legs = nil
 	d.queueing.forget(p)
-	d.move(p, sim.At(p.Position()))
-	platform.Reschedule(p, d.reached, &state.Reached, sim.Never)
+	d.halt(p, state)
 }
 
 func (d *driver) Go(p *platform.Platform, target sim.Vec) {
-	d.Stop(p)
+	d.cancel(p)
 	state, roads := d.state.Of(p), d.ways
 	var starts []roadSpot
 	if on := int(state.On - 1); on >= 0 && on < len(roads.limits) {
@@ -183,6 +187,7 @@ func (d *driver) Go(p *platform.Platform, target sim.Vec) {
 			p.Decline("%s cannot find a route from %s to %s: connect the roads, or add a rule \"on: %s.no_way\"",
 				d.slot, roads.place(p.Position()), roads.place(target), d.slot.Name())
 		}
+		d.supply.Rest(p)
 		d.noWay.Raise(p, tripEnd{Position: target})
 		d.ends.Fail(p, 0, platform.NoWay)
 		return
@@ -247,8 +252,9 @@ func (d *driver) drive(p *platform.Platform) {
 		if leg.Edge != offRoad || distance > atNode {
 			state.On = leg.Edge + 1
 		}
-		m := space.Toward(from, to, speed, p.Now())
+		m := space.Toward(from, to, d.supply.Limit(p, speed), p.Now())
 		d.move(p, m)
+		d.supply.Draw(p, m, speed)
 		platform.Reschedule(p, d.reached, &state.Reached, m.Stop)
 		d.queueing.allows(p, state, m.Stop.Sub(p.Now()))
 		return
@@ -257,10 +263,21 @@ func (d *driver) drive(p *platform.Platform) {
 		d.ends.Fail(p, 0, platform.StoreEmpty)
 	}
 	d.queueing.forget(p)
-	d.stand(p, state)
+	if len(state.Legs) == 0 || !d.slot.Working(p) {
+		d.stand(p, state)
+		return
+	}
+	d.halt(p, state)
+	d.supply.Draw(p, p.Motion(), d.ownSpeed(p))
 }
 
+// stand halts a driver that needs no supply.
 func (d *driver) stand(p *platform.Platform, state *driverState) {
+	d.halt(p, state)
+	d.supply.Rest(p)
+}
+
+func (d *driver) halt(p *platform.Platform, state *driverState) {
 	d.move(p, sim.At(p.Position()))
 	platform.Reschedule(p, d.reached, &state.Reached, sim.Never)
 }

@@ -134,8 +134,8 @@ func MoverPart() platform.Part {
 			"If an altitude is set, speeds and distances are measured over the ground; 0 m keeps a boat on the water. " +
 			"Otherwise, the mover goes to the altitude of its destination or target, and keeps its current altitude in a " +
 			"pattern.\n\n" +
-			"The mover stands still while it is not working. If a consumption or drain is set, it also stops while the " +
-			"store that supplies it is empty, and continues when the store is refilled.\n\n" +
+			"The mover stands still while it is not working. If a consumption or drain is set, it draws on a " +
+			"store. While that is empty, it goes only as fast as the store's inflow allows, and stands if there is none.\n\n" +
 			"A process can wait for each command that has an end, as in wait(move.go(site)). The wait is true on arrival. " +
 			"Otherwise it.reason is lost, empty, replaced or, if there is nothing to resume, no_way.\n\n" +
 			"A chase ends with the arrived or lost event, and the mover then stops. While it cannot see the target, it " +
@@ -156,7 +156,7 @@ func installMover(slot *platform.Slot, set *moverSettings) {
 		waypoint: platform.DefineSignal[moverWaypoint](slot, "waypoint", "it has reached a waypoint of follow, wander, sweep or square"),
 		lost:     platform.DefineSignal[moverLoss](slot, "lost", "its target is gone, or cannot be found"),
 		fastest:  set.Speed.Highest(), climbs: set.Altitude.Given()}
-	m.wake = platform.DefineEvent(slot, "steer", sim.Interaction, func(p *platform.Platform, _ sim.None) {
+	m.wake = platform.DefineForecast(slot, "steer", func(p *platform.Platform, _ sim.None) {
 		m.state.Of(p).Next = sim.Ref{}
 		m.steer(p)
 	})
@@ -274,13 +274,18 @@ func (t *moverTask) target() sim.EntityID {
 // steer sets the motion that the task needs from here on, and schedules the next call for when that
 // motion must change. It may be called at any time.
 func (m *mover) steer(p *platform.Platform) {
-	s, from := m.state.Of(p), p.Position()
+	s := m.state.Of(p)
+	wanted := s.Speed
 	isSupplied := m.supply.Allows(p)
 	able := m.slot.Working(p) && isSupplied
-	motion, until := sim.At(from), sim.Never
+	if able {
+		s.Speed = m.supply.Limit(p, wanted) // until the motion is planned
+	}
 	if m.helm != nil {
 		m.endLeg(p)
 	}
+	from := m.endClimb(p, s)
+	motion, until := sim.At(from), sim.Never
 	switch mode := s.Task.Mode; {
 	case mode >= modePursue:
 		if able {
@@ -293,7 +298,9 @@ func (m *mover) steer(p *platform.Platform) {
 			motion, until = m.KeepCourse(from, s.Task.Course, s.Speed, p.Now())
 		}
 	case mode != modeIdle:
-		if m.passWaypoints(p, s, from); s.Task.Mode == modeIdle || !able {
+		from = m.passWaypoints(p, s, from)
+		motion = sim.At(from)
+		if s.Task.Mode == modeIdle || !able {
 			break
 		}
 		if until = s.Task.Wait; until <= p.Now() {
@@ -309,8 +316,13 @@ func (m *mover) steer(p *platform.Platform) {
 	if able && s.holds() {
 		until = min(until, m.climb(s, &motion, p.Now()))
 	}
+	s.Speed = wanted
 	s.Odometer.move(p, motion)
-	m.supply.Draw(p, motion)
+	if isStalled := !isSupplied && m.slot.Working(p) && s.Task.Mode != modeIdle; isStalled || motion.Moving() {
+		m.supply.Draw(p, motion, wanted)
+	} else {
+		m.supply.Rest(p)
+	}
 	platform.Reschedule(p, m.wake, &s.Next, until)
 }
 
@@ -318,13 +330,20 @@ func (m *mover) steer(p *platform.Platform) {
 // time passes.
 const maxInstantLegs = 1_000_000
 
-// passWaypoints completes the legs at whose end the platform is.
-func (m *mover) passWaypoints(p *platform.Platform, s *moverState, from sim.Vec) {
+// passWaypoints completes the legs at whose end the platform is, and returns its position.
+func (m *mover) passWaypoints(p *platform.Platform, s *moverState, from sim.Vec) sim.Vec {
 	t := &s.Task
 	for n := 0; t.Mode != modeIdle && t.Wait <= p.Now() && m.isAt(s, from, t.To, 1); n++ {
-		if _, tooFast := m.room(p, s, 0); tooFast {
-			return
+		room, tooFast := m.room(p, s, 0)
+		if tooFast {
+			break
 		}
+		if room == 0 { // What is left of the speed would take the mover past its stop.
+			h := m.helm.Of(p)
+			h.Speed = 0
+			h.Final = 0
+		}
+		from = m.endAtWaypoint(p, s, from)
 		if n == maxInstantLegs {
 			p.Fail("%s passes more than %d waypoints in one instant: use a larger area or pattern", m.slot, n)
 		}
@@ -345,6 +364,7 @@ func (m *mover) passWaypoints(p *platform.Platform, s *moverState, from sim.Vec)
 			t.Wait = p.Now().Add(m.set.Pause.Duration(p))
 		}
 	}
+	return from
 }
 
 // isAt reports whether two positions are equal apart from rounding errors in a position and in the
@@ -378,7 +398,7 @@ func (m *mover) leg(s *moverState, from sim.Vec, now sim.Time) (sim.Motion, sim.
 // climb adds to a level motion the climb to the altitude that is held, and returns when that ends.
 func (m *mover) climb(s *moverState, motion *sim.Motion, now sim.Time) sim.Time {
 	rise, rate := m.Rise(motion.From, s.Altitude), m.climbRate(s)
-	if math.Abs(rise) <= 1e-6 || rate == 0 {
+	if math.Abs(rise) <= levelSlack || rate == 0 {
 		return sim.Never
 	}
 	takes := kinematics.TicksFor(math.Abs(rise) / rate)

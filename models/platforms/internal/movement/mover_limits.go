@@ -46,6 +46,9 @@ const (
 	chordShare = 0.9996827203920
 	// speedSteps is the number of legs from rest to the highest speed.
 	speedSteps = 20
+	// sameSpeed is the share by which a speed may change at once. The speed that a climb allows is
+	// computed anew for each leg, and a leg for each error of rounding would never end.
+	sameSpeed = 1e-5
 	// turnMargin is the factor by which a mover plans a loop wider than its turning circle, so that
 	// a moving target or an interrupted leg does not force a second loop.
 	turnMargin      = 1.2
@@ -124,8 +127,11 @@ func (m *mover) pace(h *helm, speed, room float64) float64 {
 	step := m.fastest / speedSteps
 	if spare < fp.Unfused(1e-6*room)+fp.Unfused(4e-9*v) { // this allows for rounding
 		speed = 0
-	} else {
-		speed = min(speed, math.Sqrt(fp.Unfused(v*v)+2*spare/(1/up+1/down)))
+	} else if peak := math.Sqrt(fp.Unfused(v*v) + 2*spare/(1/up+1/down)); peak < speed {
+		speed = peak
+	} else if math.Abs(speed-v) < sameSpeed*v {
+		h.Speed = speed
+		v = speed
 	}
 	h.Final = max(v-step, min(speed, v+step))
 	if h.Final == v {

@@ -1,7 +1,10 @@
 package movement
 
 import (
+	"math"
+
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/rounding"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -31,6 +34,29 @@ func (o *Odometer) move(p *platform.Platform, next sim.Motion) {
 		m.Stop = p.Now()
 		p.Move(m)
 	}
+}
+
+// endAt ends the motion at a position that it has reached but for rounding, and returns the
+// platform's position. The platform keeps its course.
+func (o *Odometer) endAt(p *platform.Platform, at sim.Vec) sim.Vec {
+	if p.Aboard() || at == p.Position() {
+		return p.Position()
+	}
+	const overshoot = 1e-5 // in metres
+	m, space := p.OwnMotion(), p.World().Space()
+	travelled := o.Read(p)
+	if exact := rounding.Sum(float64(*o), space.Distance(m.From, at)); math.Abs(exact-travelled) < overshoot {
+		travelled = exact
+	}
+	*o = Odometer(travelled)
+	if m.Moving() && m.Start < p.Now() {
+		m.Vel = space.Velocity(m, min(p.Now(), m.Stop)-1)
+	}
+	if p.Now() == 0 {
+		m.Vel = sim.Vec{} // The engine would take the Stop of 0 for a mistake.
+	}
+	p.Move(sim.Motion{Start: p.Now(), Stop: p.Now(), From: at, Vel: m.Vel})
+	return at
 }
 
 // DeclareTravelled declares the attribute that shows an odometer.

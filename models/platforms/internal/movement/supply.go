@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/rounding"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -27,8 +28,8 @@ type supplyState struct {
 	Consumption, Drain, Load float64
 }
 
-// FindSupply returns nil if the part draws on no store. steer is called when the store becomes
-// empty, when it is refilled, and when a setting steps.
+// FindSupply returns nil if the part draws on no store. steer is called whenever Allows or Limit
+// may have changed, and when a setting steps.
 func FindSupply(slot *platform.Slot, set SupplySettings, steer func(*platform.Platform)) *Supply {
 	if !set.Consumption.Exists() && !set.Drain.Exists() {
 		if slot.Setting("store").Exists() {
@@ -61,27 +62,59 @@ func FindSupply(slot *platform.Slot, set SupplySettings, steer func(*platform.Pl
 		steer(p)
 	})
 	store.Emptied().Listen(slot, func(p *platform.Platform, _ *sim.None) { steer(p) })
-	store.Refilled().Listen(slot, func(p *platform.Platform, _ *sim.None) {
-		if u.state.Of(p).Load == 0 {
-			steer(p)
-		}
-	})
+	store.Revived().Listen(slot, func(p *platform.Platform, _ *sim.None) { steer(p) })
 	return u
 }
 
-// Allows reports whether there is something to move on. The supply may be nil.
-func (u *Supply) Allows(p *platform.Platform) bool { return u == nil || u.store.Level(p) > 0 }
+// Allows reports whether there is something to move on. Like the other methods, it accepts nil.
+func (u *Supply) Allows(p *platform.Platform) bool {
+	return u == nil || u.store.Level(p) > 0 || u.store.Inflow(p) > 0
+}
 
-// Draw loads the store with what a motion takes.
-func (u *Supply) Draw(p *platform.Platform, motion sim.Motion) {
+// Limit returns as much of a speed as the store can supply. On an empty store with a weak inflow,
+// that is the mean speed of a mover that stops and starts ever more quickly.
+func (u *Supply) Limit(p *platform.Platform, speed float64) float64 {
+	if u == nil || !u.lacks(p, speed) {
+		return speed
+	}
+	return fp.Unfused(speed * (u.store.Inflow(p) / u.need(p, speed)))
+}
+
+// need returns what a speed takes in a second.
+func (u *Supply) need(p *platform.Platform, speed float64) float64 {
+	s := u.state.Of(p)
+	return s.Drain + fp.Unfused(s.Consumption*speed)
+}
+
+func (u *Supply) lacks(p *platform.Platform, speed float64) bool {
+	return u.store.Level(p) == 0 && rounding.Amount.Less(u.store.Inflow(p), u.need(p, speed))
+}
+
+// Draw loads the store for a part that wants to go at a speed, and has a motion. A part that lacks
+// its supply keeps the whole load on the store, which therefore stays empty.
+func (u *Supply) Draw(p *platform.Platform, motion sim.Motion, wanted float64) {
 	if u == nil {
 		return
 	}
-	s, load := u.state.Of(p), 0.0
-	if motion.Moving() {
-		load = s.Drain + fp.Unfused(s.Consumption*p.World().Speed(motion, p.Now()))
+	if !u.lacks(p, wanted) {
+		u.load(p, u.need(p, p.World().Speed(motion, p.Now())))
+		return
 	}
-	if load != s.Load {
+	if u.state.Of(p).Load == 0 {
+		u.store.Lack(p)
+	}
+	u.load(p, u.need(p, wanted))
+}
+
+// Rest takes the load off the store.
+func (u *Supply) Rest(p *platform.Platform) {
+	if u != nil {
+		u.load(p, 0)
+	}
+}
+
+func (u *Supply) load(p *platform.Platform, load float64) {
+	if s := u.state.Of(p); load != s.Load {
 		// Removing the old load before adding the new one leaves no rounding error in the store's
 		// load.
 		u.store.Load(p, -s.Load)
