@@ -90,6 +90,22 @@ func (s Signal[T]) Repeat(p *Platform, it T) {
 	}
 }
 
+// RepeatToRules is Repeat for a state of KeepWhile in which the platform starts. Processes see that
+// state by themselves.
+func (s Signal[T]) RepeatToRules(p *Platform, it T) {
+	list := s.s.listeners[p.template.number]
+	first := slices.IndexFunc(list, func(l listener) bool { return l.rank >= ruleRank })
+	end := first // The rules come before the processes.
+	for _, r := range p.template.rules {
+		if slices.Contains(r.triggers, s.s) {
+			end++
+		}
+	}
+	if end > first && !s.s.isAmong(p, p.queue) {
+		*(*T)(p.enqueue(list[first:end], unsafe.Sizeof(it))) = it
+	}
+}
+
 // Keep is for a signal that brings news which stay true, as a message does. A process that names the
 // signal keeps each occurrence that comes during another wait, until a wait takes it. The signals of
 // EndsWith are kept in this way. Any other signal ends only the waits that are under way.

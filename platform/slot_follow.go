@@ -173,10 +173,11 @@ func (s *Slot) watchSetting(n Number, changed func(*Platform)) {
 		n.expr.Await()
 	}
 	t.needRuling()
-	t.conditions = slices.Insert(t.conditions, t.watchedSettings, &rule{when: differs, fire: func(p *Platform) {
+	watch := &rule{node: *n.node, when: differs, fire: func(p *Platform) {
 		remember(p)
 		changed(p)
-	}})
+	}}
+	t.conditions = slices.Insert(t.conditions, t.watchedSettings, watch)
 	t.watchedSettings++
 	s.compiler.builder.Uses(feature.SettingAfterEvents)
 }

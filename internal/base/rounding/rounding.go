@@ -143,16 +143,24 @@ func sumOfFractions(a, b float64) float64 {
 // shortDigits is the most digits of a short decimal number.
 const shortDigits = 11
 
-// decimalScale returns a power of ten that makes whole numbers of both a and b, if they are short.
+// decimalScale returns a factor that makes whole numbers of both a and b, if they are short decimal
+// numbers in one of the units that people write.
 func decimalScale(a, b float64) (scale float64, ok bool) {
 	const bias, log10Of2 = 1022, 1233 // in 4096ths
 	exponent := int(max(math.Float64bits(a)<<1, math.Float64bits(b)<<1)>>53) - bias
 	decimals := shortDigits - (exponent*log10Of2)>>12
-	if decimals < 1 || decimals > 22 { // Higher powers of ten are not exact.
+	if decimals < 1 || decimals > 21 { // Higher scales are not exact.
 		return 0, false
 	}
-	scale = math.Pow10(decimals)
-	return scale, isNearWhole(fp.Unfused(b*scale)) && isNearWhole(fp.Unfused(a*scale))
+	// A week has 189 * 3200 seconds, so that factor serves all that is per minute, hour or day.
+	const perPound, perWeek = 1 / 0.45359237, 189
+	power := math.Pow10(decimals)
+	for _, scale := range [...]float64{power, power / 100 * perWeek, power * perPound} {
+		if isNearWhole(fp.Unfused(b*scale)) && isNearWhole(fp.Unfused(a*scale)) {
+			return scale, true
+		}
+	}
+	return 0, false
 }
 
 func isNearWhole(x float64) bool { return Amount.isNear(x, math.RoundToEven(x)) }

@@ -39,8 +39,8 @@ func TestTicksAndWholeNumbersStayDistinct(t *testing.T) {
 // The oracle counts in whole units.
 func TestManyStepsLeaveNoError(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
-	for _, unit := range []float64{1e-3, 1e-6, 0.01, 0.3048, 1 / 3.6, 1852.0 / 3600, 0.45359237, 1.0 / 7} {
-		isDecimal := unit <= 0.01 || unit == 0.3048
+	for _, unit := range []float64{1e-3, 1e-6, 0.01, 0.3048, 1 / 3.6, 1852.0 / 3600, 0.45359237, 1.0 / 7, math.Pi} {
+		isDecimal := unit != math.Pi
 		units := 50_000
 		x := float64(units) * unit
 		for units > 0 {

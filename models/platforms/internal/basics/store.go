@@ -154,8 +154,12 @@ func (s *store) tellFirstBound(p *platform.Platform) {
 		return
 	}
 	p.AtEnd(func() {
-		if state := s.state.Of(p); state.Working && state.Drain != 0 && !p.Removed() {
-			s.repeatBound(p, state.flow())
+		switch state := s.state.Of(p); {
+		case !state.Working || p.Removed():
+		case state.flow() > 0 && state.Level == state.Capacity:
+			s.full.RepeatToRules(p, sim.None{})
+		case state.flow() < 0 && state.Level == 0:
+			s.emptied.RepeatToRules(p, sim.None{})
 		}
 	})
 }

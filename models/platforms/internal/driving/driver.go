@@ -254,7 +254,7 @@ func (d *driver) drive(p *platform.Platform) {
 		}
 		m := space.Toward(from, to, d.supply.Limit(p, speed), p.Now())
 		d.move(p, m)
-		d.supply.Draw(p, m, speed)
+		d.supply.Draw(p, m, to, speed)
 		platform.Reschedule(p, d.reached, &state.Reached, m.Stop)
 		d.queueing.allows(p, state, m.Stop.Sub(p.Now()))
 		return
@@ -268,7 +268,7 @@ func (d *driver) drive(p *platform.Platform) {
 		return
 	}
 	d.halt(p, state)
-	d.supply.Draw(p, p.Motion(), d.ownSpeed(p))
+	d.supply.Draw(p, p.Motion(), state.Target, d.ownSpeed(p))
 }
 
 // stand halts a driver that needs no supply.

@@ -319,7 +319,7 @@ func (m *mover) steer(p *platform.Platform) {
 	s.Speed = wanted
 	s.Odometer.move(p, motion)
 	if isStalled := !isSupplied && m.slot.Working(p) && s.Task.Mode != modeIdle; isStalled || motion.Moving() {
-		m.supply.Draw(p, motion, wanted)
+		m.supply.Draw(p, motion, m.destination(s, s.Task.To), wanted)
 	} else {
 		m.supply.Rest(p)
 	}

@@ -90,20 +90,32 @@ func (u *Supply) lacks(p *platform.Platform, speed float64) bool {
 	return u.store.Level(p) == 0 && rounding.Amount.Less(u.store.Inflow(p), u.need(p, speed))
 }
 
-// Draw loads the store for a part that wants to go at a speed, and has a motion. A part that lacks
-// its supply keeps the whole load on the store, which therefore stays empty.
-func (u *Supply) Draw(p *platform.Platform, motion sim.Motion, wanted float64) {
+// Draw loads the store for a part that wants to go at a speed, and has a motion that may end at the
+// position to. A part that lacks its supply keeps the whole load on the store, which so stays empty.
+func (u *Supply) Draw(p *platform.Platform, motion sim.Motion, to sim.Vec, wanted float64) {
 	if u == nil {
 		return
 	}
 	if !u.lacks(p, wanted) {
-		u.load(p, u.need(p, p.World().Speed(motion, p.Now())))
+		u.load(p, u.need(p, paidSpeed(p, motion, to)))
 		return
 	}
 	if u.state.Of(p).Load == 0 {
 		u.store.Lack(p)
 	}
 	u.load(p, u.need(p, wanted))
+}
+
+// paidSpeed returns the speed of a motion, less the share by which its last tick takes it past its
+// end. A leg then consumes just what its length takes.
+func paidSpeed(p *platform.Platform, motion sim.Motion, to sim.Vec) float64 {
+	speed := p.World().Speed(motion, p.Now())
+	seconds := motion.Stop.Sub(motion.Start).Seconds()
+	mean := p.World().Space().Distance(motion.From, to) / seconds
+	if rounding.Amount.Less(mean, speed) && (speed-mean)*seconds < speed*2e-9 {
+		return mean
+	}
+	return speed
 }
 
 // Rest takes the load off the store.
