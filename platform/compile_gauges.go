@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
@@ -136,8 +137,9 @@ func (w *World) checkSetters(o *series) {
 	if count, areSpawned := o.countSetters(); count < 2 && !areSpawned {
 		return
 	}
-	if w.compiler.doc.IsSpared() {
-		return // Stored work is not refused, and its checkpoints lack the states.
+	// Earlier work is not refused, and its checkpoints lack the states or the series of this check.
+	if w.compiler.doc.Predates(ruleset.Release14) {
+		return
 	}
 	for _, s := range o.setters {
 		s.template.isReadAtEnd = true
@@ -157,7 +159,7 @@ func (w *World) countRemovedSetters(o *series) *sim.KeyedSeries {
 			templates = append(templates, s.template)
 		}
 	}
-	if templates == nil {
+	if templates == nil || w.compiler.doc.Predates(ruleset.Release15) {
 		return nil
 	}
 	name := func(key uint64) string { return cmp.Or(w.levelText(o, key), o.name) }

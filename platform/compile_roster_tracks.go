@@ -302,7 +302,7 @@ func (ros *roster) tracksOfTable(b *batch, shared *recording) (f trackFile) {
 
 // noteExport takes into account that a table of tracks may be a known export.
 func (ros *roster) noteExport(table scenario.Table, shared *recording) {
-	export, _ := table.Export()
+	export := table.Export()
 	shared.rules.HasRepeats = export != ""
 	ros.usesIf(export != "", feature.KnownExport)
 }

@@ -2,15 +2,11 @@ package scenario
 
 import (
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/base/warning"
-	"github.com/simnode/simnode/internal/formats/sidefiles"
-	"github.com/simnode/simnode/sim"
 )
 
 // Corrected reports whether an entry of the model's Corrections applies to the run. It is for a
@@ -29,48 +25,6 @@ func (d *Document) Corrected(entry string) bool {
 		}
 	}
 	return applies
-}
-
-// excludeFileRules reports the sorts of files that the scenario's parameters and tables have.
-func (l *loader) excludeFileRules(p *sim.Program) {
-	hasParquet := strings.HasSuffix(l.inputsName(), ".parquet") || (l.hasSections && l.document.hasDescribedTable)
-	for _, table := range l.tables {
-		hasParquet = hasParquet || (table != nil && table.isDescribed)
-	}
-	if hasParquet {
-		p.Uses(feature.Parquet)
-	}
-	for _, f := range l.fields {
-		if f.kind != fileField {
-			continue
-		}
-		file := l.valueOf(f).Interface().(sim.File)
-		if file.Name == "" {
-			continue
-		}
-		switch grid := openField(file, nil); {
-		case grid == nil && (f.tag.Get("geo") != "" || isNamedAsMap(file.Name)):
-			p.Uses(feature.Map)
-		case grid != nil && (!grid.IsText() || sidefiles.IsArchive(file.Data)):
-			p.Uses(feature.Heights)
-		}
-	}
-}
-
-func (l *loader) excludeTableRows(p *sim.Program, inInputs bool) {
-	isAffected := inInputs || (l.hasSections && l.document.hasCorrectedTable)
-	for _, table := range l.tables {
-		isAffected = isAffected || (table != nil && table.isCorrected)
-	}
-	if isAffected {
-		p.Uses(feature.Totals)
-	}
-}
-
-// isNamedAsMap reports whether a file has the extension of features or roads.
-func isNamedAsMap(name string) bool {
-	extensions := []string{".osm", ".pbf", ".geojson", ".gpx", ".tntp", ".shp"}
-	return slices.Contains(extensions, strings.ToLower(path.Ext(name)))
 }
 
 // isCorrected reports whether a correction applies to the scenario of a source. Only the bundle of

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
@@ -48,7 +49,7 @@ type Document struct {
 	paired           bool
 	profiled         bool
 	namedAnswers     []string
-	spared           bool
+	rules            ruleset.Version
 	warmUp           sim.Time
 
 	// mu guards the rest.
@@ -75,10 +76,8 @@ type Document struct {
 	shared map[string]*sharedFile
 	// corrections holds the results of Corrected.
 	corrections map[string]bool
-	// hasDescribedTable is set once a table has been read that ruleset.ParquetMetadata concerns.
-	hasDescribedTable bool
-	// hasCorrectedTable is set once a table has been read that compat.TableRows concerns.
-	hasCorrectedTable bool
+	// features has those of the tables that were read.
+	features map[string]bool
 }
 
 // documentFiles holds the files of a scenario, for all points and replications of its sweep.
@@ -303,11 +302,12 @@ func (l *loader) hashFurtherFiles(f *factor, k int, read map[string][32]byte) {
 func (l *loader) newDocument() (*Document, Reader) {
 	d := &Document{root: l.root, warmUp: l.warmUp, file: l.file, files: l.documentFiles, calendar: l.calendar, asTexts: l.own.asTexts,
 		reported: map[Problem]bool{}, inputs: map[string][32]byte{}, team: l.options.Team,
-		parsed: l.options.Parsed, paired: l.isPaired(), corrections: map[string]bool{}}
+		parsed: l.options.Parsed, paired: l.isPaired(), corrections: map[string]bool{},
+		features: map[string]bool{}}
 	d.alternatives = l.own.alternatives
 	d.mappings = l.mappings
 	d.profiled = l.isProfiled()
-	d.spared = l.isSpared()
+	d.rules = l.options.Rules.OrLatest()
 	d.namedAnswers = l.namedAnswers
 	if request := l.options.request; request != nil {
 		d.analysis = analysis.New(*request)

@@ -62,7 +62,7 @@ func readAs[T any](v Node, geographic bool, parse func(data []byte) (T, error)) 
 			v.doc.files.hasOtherBytes.Store(true)
 		}
 		var err error
-		if v.doc.spared {
+		if v.doc.rules.IsSpared() {
 			f.value, err = parseMigrated(data, geographic, parse)
 		} else {
 			f.value, err = parse(data)
@@ -175,7 +175,7 @@ func (v Node) Include() Node {
 		var r problemList
 		defer v.doc.adopt(&r)
 		shown := v.doc.files.shown(name)
-		data = migrateText(data, v.doc.spared)
+		data = migrateText(data, v.doc.rules.IsSpared())
 		root := parseYAML(shown, data, &r)
 		yamltree.RejoinCalls(root, "", r.add)
 		v.doc.files.addOrigin(shown, name, data)
@@ -254,10 +254,11 @@ func (v Node) table(row reflect.Type, recorded bool) (Table, bool) {
 			d.calendar = f.calendar
 		}
 		d.tables = append(d.tables, t.file)
-		d.hasDescribedTable = d.hasDescribedTable || t.file.isDescribed
-		d.hasCorrectedTable = d.hasCorrectedTable || t.file.isCorrected
+		for _, name := range t.file.features {
+			d.features[name] = true
+		}
 	})
-	if export := t.file.export.Name; export != "" {
+	if export := t.file.export; export != "" {
 		d.noteExport(v.fileName(), export)
 	}
 	t.by = v
@@ -270,7 +271,7 @@ func (v Node) newReader(declared *field, name string, data []byte, to *problemLi
 	d := v.doc
 	r := newTableReader(declared, v.path, d.files.shownName(name), memoryFile{bytes.NewReader(data)}, to)
 	r.team = d.Team()
-	r.isSpared = d.spared
+	r.isSpared = d.rules.IsSpared()
 	r.mapping = d.mappings.use(v.path, name)
 	r.shared = d.sharedFile(name)
 	return r

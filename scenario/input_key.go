@@ -61,18 +61,18 @@ func (l *loader) checkInputsKey() {
 	}
 }
 
-// readInputs gives a program the journal of the scenario's table, if there is one. It reports
-// whether compat.TableRows concerns the table.
-func (l *loader) readInputs(p *sim.Program) (isCorrected bool) {
+// readInputs gives a program the journal of the scenario's table, if there is one. It returns the
+// features of that table.
+func (l *loader) readInputs(p *sim.Program) (features []string) {
 	name := l.inputsName()
 	if name == "" {
-		return false
+		return nil
 	}
 	if l.lastTable != nil {
 		if last := l.lastTable.Load(); last.suits(p) {
 			p.Journal = last.journal
 			l.warnings = append(l.warnings, last.warnings...)
-			return last.isCorrected
+			return last.features
 		}
 	}
 	mapping := l.mappings.use(inputsKey, name)
@@ -84,26 +84,26 @@ func (l *loader) readInputs(p *sim.Program) (isCorrected bool) {
 		l.warnings = append(l.warnings, table.warnings...)
 	} else {
 		before := len(l.warnings)
-		isCorrected, ok := l.parseInputs(p, name, mapping)
+		features, ok := l.parseInputs(p, name, mapping)
 		if !ok || (l.lastTable == nil && l.sharedInputs == nil) {
-			return isCorrected
+			return features
 		}
 		table = newReadTable(p, l.warnings[before:], l.calendar)
-		table.isCorrected = isCorrected
+		table.features = features
 		l.sharedInputs.keep(request, table)
 	}
 	if l.lastTable != nil {
 		l.lastTable.Store(table)
 	}
-	return table.isCorrected
+	return table.features
 }
 
 // parseInputs is readInputs from the file. ok is set if the table has no problem.
-func (l *loader) parseInputs(p *sim.Program, name string, mapping tableMapping) (isCorrected, ok bool) {
+func (l *loader) parseInputs(p *sim.Program, name string, mapping tableMapping) (features []string, ok bool) {
 	file, f := openChosen(l.files, name)
 	if f != nil {
 		l.add(l.place(inputsKey), inputsKey, f)
-		return false, false
+		return nil, false
 	}
 	defer file.Close()
 	table := bufio.NewReader(file)
@@ -114,7 +114,7 @@ func (l *loader) parseInputs(p *sim.Program, name string, mapping tableMapping) 
 	r.mapping = mapping
 	p.Journal = sim.NewJournal(readInputTable(r, p))
 	p.Journal.Forget(gone)
-	return r.isCorrected, r.problemCount == 0
+	return r.allFeatures(), r.problemCount == 0
 }
 
 // journal hashes the inputs of a run. It adds nothing if there are none.

@@ -24,8 +24,8 @@ type readTable struct {
 	warnings []placedWarning
 	// calendar has the start that the table's dates imply, if the scenario had none.
 	calendar calendar
-	// isCorrected is tableReader.isCorrected.
-	isCorrected bool
+	// features is tableReader.allFeatures.
+	features []string
 }
 
 func newReadTable(p *sim.Program, warnings []placedWarning, c calendar) *readTable {

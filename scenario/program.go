@@ -66,8 +66,8 @@ func (l *loader) checkedReading(seed uint64, antithetic bool) *sim.Program {
 	l.checkProgram(program)
 	program.ExactSums = l.record.exactSums || program.Rules >= ruleset.ExactSums
 	l.recordReader().setTimeline(program)
-	l.excludeFileRules(program)
-	l.excludeTableRows(program, l.readInputs(program))
+	l.reportFiles(program)
+	program.Uses(l.readInputs(program)...)
 	l.setApart(program)
 	return program
 }

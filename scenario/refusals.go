@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/sim"
 )
@@ -30,9 +31,9 @@ func (l *loader) isSpared() bool { return l.options.isSpared() }
 
 func (o Options) isSpared() bool { return o.Rules.IsSpared() }
 
-// IsSpared reports whether an earlier release has stored the run, so that no finding refuses it. It
-// is for simnode itself.
-func (d *Document) IsSpared() bool { return d.spared }
+// Predates reports whether the run has a rule version before v, and so lacks what its checkpoints
+// would have under v. It is for simnode itself.
+func (d *Document) Predates(v ruleset.Version) bool { return d.rules < v }
 
 func (r *problemList) addRefusal(p Problem) {
 	p.sparesStored = true

@@ -37,11 +37,12 @@ type tableFile struct {
 	// missing holds column.missing by the column's name.
 	missing map[string][]int
 	// units holds column.writtenUnit by the column's name.
-	units  map[string]string
-	export exportFindings
+	units map[string]string
+	// export names the known export that the table is, or is empty.
+	export string
 	use    columnUse
-	// isCorrected is tableReader.isCorrected.
-	isCorrected bool
+	// features is tableReader.allFeatures.
+	features []string
 }
 
 // openTable returns a reader of the table that n names and the file to close, or nil after a problem.
@@ -66,8 +67,10 @@ func (b *binder) openTable(f *field, path string, n *node) (*tableReader, io.Clo
 func (t *tableReader) tableFile() *tableFile {
 	table := &tableFile{path: t.file, lines: t.lines, parquetFindings: t.parquetFindings,
 		headings: map[string]place{}, missing: map[string][]int{}, units: map[string]string{}}
-	table.export = t.exportFindings()
-	table.isCorrected = t.isCorrected
+	if t.header.export != nil {
+		table.export = t.header.export.name
+	}
+	table.features = t.allFeatures()
 	table.use = t.use
 	table.use.Read = t.readHeadings()
 	for _, c := range t.columns {
@@ -128,8 +131,8 @@ type tableReader struct {
 	sheet *tableSheet
 	// joined is set if two columns hold the days and the times of day of the rows.
 	joined joinedTimes
-	// isCorrected is set if the table has a total or joined times that compat.TableRows concerns.
-	isCorrected bool
+	// features names what its rows have been found to have; see package feature.
+	features []string
 	// use lacks Read, which tableFile adds.
 	use columnUse
 
@@ -158,8 +161,6 @@ type rowFindings struct {
 	lines rowLines
 	// oddRows counts the rows of a recording that cannot be read.
 	oddRows oddCells
-	// exportMatters is exportFindings.Matters.
-	exportMatters bool
 	// usedSums is set once a row has been compared with the sums of the rows above it.
 	usedSums bool
 	// endsWithMeanLabel is set if the last row has a label such as Average.

@@ -190,7 +190,6 @@ func (t *tableReader) adopt(draft *tableReader) {
 	t.lines.extend(draft.lines)
 	t.gaps.extend(draft.gaps)
 	t.oddRows.extend(draft.oddRows)
-	t.exportMatters = t.exportMatters || draft.exportMatters
 	for i, has := range draft.hasValues {
 		t.hasValues[i] = t.hasValues[i] || has
 	}

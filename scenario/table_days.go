@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
@@ -66,7 +67,7 @@ func (t *tableReader) joinTimes() {
 	isUTC := utcHeading.MatchString(fold(headings[j.day].Text)) || utcHeading.MatchString(fold(headings[j.clock].Text))
 	if t.joined.failure = t.tryJoin(c, j, isUTC); t.joined.failure == nil {
 		t.joined = j
-		t.isCorrected = true
+		t.uses(feature.JoinedTimes)
 		c.utc = c.utc || isUTC
 	}
 }

@@ -16,22 +16,12 @@ import (
 // This file reads a recording as the export that its headings identify. Whatever the table's own
 // header, its mapping or the tag heading says comes before the declaration.
 
-// exportFindings is what a table owes to the declaration of an export.
-type exportFindings struct {
-	// Name is that of the export, or empty for any other table.
-	Name string
-	// Matters is set if some value would be another without the declaration.
-	Matters bool
-}
-
 // exportedCells is what an export declares about the cells of one column.
 type exportedCells struct {
 	// sources holds the cells of a row to read, of which the first with a value counts.
 	sources []exportedSource
 	// ageAt is the index of the cell that holds the age of a time, or -1.
 	ageAt int
-	// movesDates is set if only the export says that dates are in UTC, and the start is not.
-	movesDates bool
 }
 
 type exportedSource struct {
@@ -66,9 +56,6 @@ func (t *tableReader) findExportedColumn(f *field) *column {
 		}
 		return c
 	}
-	if usual, _ := t.header.mappedHeadings(f); len(usual) == 0 || usual[0] != found[0] {
-		t.exportMatters = true
-	}
 	h := t.header.cells[found[0]]
 	c := &column{field: f, at: found[0], utc: utcHeading.MatchString(fold(h.Text))}
 	_, unit := cutBrackets(h.Text)
@@ -102,11 +89,9 @@ func (t *tableReader) applyExport(c *column, found []int) {
 	if c.measure.Dimension == quantity.Duration {
 		c.order = cmp.Or(t.mapping.dateOrder(), e.dates)
 	}
-	wasUTC := c.utc
 	// A variable of another dimension, such as a plain number of knots, gets the bare numbers.
-	if c.numeric() && c.unit == "" && c.takeUnit(declaredFor(e.units, t.header.cells[c.at])) {
-		c.exported.movesDates = c.utc != wasUTC && !t.calendar.isUTC()
-		t.exportMatters = t.exportMatters || c.converts()
+	if c.numeric() && c.unit == "" {
+		c.takeUnit(declaredFor(e.units, t.header.cells[c.at]))
 	}
 }
 
@@ -122,16 +107,10 @@ func (t *tableReader) exportedCell(c *column, row []cell) cell {
 		if text == "" || (c.numeric() && (isMissingMarker(text) || isWordForNoValue(text))) {
 			continue
 		}
-		if c.exported.movesDates && !unixTime.MatchString(text) {
-			t.exportMatters = true
-		}
 		meant := source.meaning(text)
 		if meant == text && source.at == c.at {
 			return at
 		}
-		// AIS's own marks are empty cells in any table; see isNotAvailable.
-		isUsualMark := meant == "" && c.numeric() && t.isNotAvailable(c, text)
-		t.exportMatters = t.exportMatters || !isUsualMark
 		if meant != "" {
 			at.Text = meant
 			return at
@@ -174,22 +153,11 @@ func (t *tableReader) withoutAge(c *column, row []cell, time reflect.Value) refl
 	if isPossible := age > 0 && age < sim.Day.Seconds(); !isPossible {
 		return time
 	}
-	t.exportMatters = true
 	return reflect.ValueOf(sim.Duration(time.Int()) - sim.FromSeconds(age))
 }
 
-func (t *tableReader) exportFindings() exportFindings {
-	if t.header.export == nil {
-		return exportFindings{}
-	}
-	return exportFindings{Name: t.header.export.name, Matters: t.exportMatters}
-}
-
-// Export returns the name of the known export that a recording is, or "". matters is set if some
-// value would be another in a table that is no such export. It is for simnode itself.
-func (t Table) Export() (name string, matters bool) {
-	return t.file.export.Name, t.file.export.Matters
-}
+// Export returns the name of the known export that a recording is, or "". It is for simnode itself.
+func (t Table) Export() string { return t.file.export }
 
 // noteExport names the export that a file is, for Scenario.Formats and Scenario.Notes.
 func (d *Document) noteExport(file, export string) {

@@ -18,8 +18,6 @@ import (
 // parquetFindings is what remains of interest once a Parquet table has been read.
 type parquetFindings struct {
 	parts parquettext.Parts
-	// isDescribed is parquettext.Table.IsDescribed.
-	isDescribed bool
 }
 
 // openParquet reads the metadata of a Parquet table whose text may have limit bytes.
@@ -32,7 +30,6 @@ func (t *tableReader) openParquet(file *io.SectionReader, limit int64) (*parquet
 	t.parquet = table.Columns
 	t.parts = table.Parts
 	t.doubts = table.Doubts
-	t.isDescribed = table.IsDescribed
 	return table, nil
 }
 

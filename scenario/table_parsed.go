@@ -54,7 +54,8 @@ type parsedHead struct {
 	Headings map[string]place
 	Missing  map[string][]int
 	Units    map[string]string
-	Export   exportFindings
+	Export   string
+	Features []string
 	Use      columnUse
 	Warnings []placedWarning
 }
@@ -97,9 +98,7 @@ func (p *ParsedTables) read(r *tableReader, sum [32]byte) Table {
 	hadStart := r.calendar.known
 	table := r.readTable()
 	setsStart := r.calendar.known != hadStart
-	// Another process learns only by reading such a table that its run lacks a correction.
-	showsCorrection := r.isDescribed || r.isCorrected
-	if r.problems.count == 0 && !setsStart && !showsCorrection && table.Rows.Len() >= leastSharedRows {
+	if r.problems.count == 0 && !setsStart && table.Rows.Len() >= leastSharedRows {
 		p.collect(name, parsedTable{table, r.problems.warnings})
 	}
 	return table
@@ -189,7 +188,7 @@ func (t parsedTable) encode() ([]byte, error) {
 	head := parsedHead{
 		Rows: t.Rows.Len(), Path: t.file.path, Units: t.file.units, Parts: t.file.parts,
 		Headings: t.file.headings, Missing: t.file.missing, Warnings: t.warnings,
-		Export: t.file.export, Use: t.file.use,
+		Export: t.file.export, Features: t.file.features, Use: t.file.use,
 	}
 	for _, jump := range t.file.lines.jumps {
 		head.Jumps = append(head.Jumps, [2]int{jump.row, jump.line})
@@ -224,7 +223,7 @@ func loadParsed(path string, slice reflect.Type) (parsedTable, error) {
 		return parsedTable{}, fmt.Errorf("%s has %d rows in %d bytes", path, head.Rows, buffer.Len())
 	}
 	file := &tableFile{path: head.Path, lines: rowLines{count: head.Rows}, headings: head.Headings,
-		missing: head.Missing, units: head.Units, export: head.Export, use: head.Use}
+		missing: head.Missing, units: head.Units, export: head.Export, features: head.Features, use: head.Use}
 	file.parts = head.Parts
 	for _, jump := range head.Jumps {
 		file.lines.jumps = append(file.lines.jumps, rowLine{row: jump[0], line: jump[1]})

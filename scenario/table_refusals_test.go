@@ -4,11 +4,9 @@ import (
 	"fmt"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/sim"
 )
@@ -58,7 +56,7 @@ func readSites(t *testing.T, name, content, more string, rules ruleset.Version) 
 		}
 		return siteReading{
 			rows:        strings.Join(cells, " "),
-			isCorrected: slices.Contains(s.Program.Features, feature.Totals),
+			isCorrected: len(s.Program.Features) > 0,
 		}
 	}
 	whole, streamed := read("few"), read("many")

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/formats/csvtext"
 	"github.com/simnode/simnode/internal/reading/quantity"
@@ -131,7 +132,7 @@ func (t *tableReader) isSummary(row []cell) bool {
 	case isFormula || t.isNamelessSum(row):
 		t.endGroup()
 		t.usedSums = true // No draft can end a group.
-		t.isCorrected = true
+		t.uses(feature.Totals)
 		return true
 	case adds && (t.count > 1 || (bare && t.scanner.AtEnd())):
 		t.endGroup()

@@ -71,7 +71,6 @@ func (f *file) describe() {
 		if ofPandas.isUnnamed && strings.HasPrefix(c.Name, rowNumbersPrefix) && c.Kind != Int {
 			c.Name = ""
 			labels = append(labels, c)
-			f.isDescribed = true
 		} else {
 			others = append(others, c)
 		}
@@ -116,12 +115,10 @@ func (f *file) describeDuration(c *Column, tick time.Duration, frame *frame) {
 	c.Tick = tick
 	c.Kind = Other
 	c.write = func(text, v []byte) []byte { return appendDuration(text, storedInt(v), tick) }
-	f.isDescribed = true
 }
 
 func (f *file) describeTimestamp(c *Column, name string, zones map[string]*time.Location) {
 	if name == "" {
-		f.isDescribed = f.isDescribed || c.isUTC
 		c.setZone(nil)
 		return
 	}
@@ -135,7 +132,6 @@ func (f *file) describeTimestamp(c *Column, name string, zones map[string]*time.
 			"the time zone %s is unknown, so days begin at midnight in UTC", flaw.Quote(name))
 	} else if zone != time.UTC && c.isUTC {
 		c.setZone(zone)
-		f.isDescribed = true
 	}
 }
 
@@ -174,5 +170,4 @@ func (f *file) addRange(index indexRange) {
 			return binary.LittleEndian.AppendUint64(buffer, uint64(index.Start+row*index.Step))
 		},
 	})
-	f.isDescribed = true
 }

@@ -121,8 +121,6 @@ type Table struct {
 	Columns []Column
 	Parts   Parts
 	Doubts  []Doubt
-	// IsDescribed is set if ruleset.ParquetMetadata makes a difference to the table.
-	IsDescribed bool
 
 	// only is nil for a directory, and stored then has an element for each of Parts.
 	only   *file
@@ -141,9 +139,8 @@ type file struct {
 	metadata []keyValue
 
 	// The rest is set by describe.
-	ofPandas    map[string]meaning
-	doubts      []Doubt
-	isDescribed bool
+	ofPandas map[string]meaning
+	doubts   []Doubt
 }
 
 // Open reads and checks the metadata. limit is the number of bytes that the text may have.
@@ -158,7 +155,6 @@ func Open(data *io.SectionReader, limit int64) (*Table, *flaw.Flaw) {
 	}
 	t.only = only
 	t.only.describe()
-	t.IsDescribed = t.only.isDescribed
 	t.Columns = t.only.columns
 	t.Doubts = t.only.doubts
 	return t, t.addRows(t.only.rows)

@@ -1,0 +1,62 @@
+package scenario
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/internal/base/feature"
+	"github.com/simnode/simnode/internal/formats/sidefiles"
+	"github.com/simnode/simnode/sim"
+)
+
+// reportFiles adds to p the features of the scenario's tables and file parameters, whatever its
+// model is.
+func (l *loader) reportFiles(p *sim.Program) {
+	for _, table := range l.tables {
+		if table != nil {
+			p.Uses(table.features...)
+		}
+	}
+	if l.hasSections {
+		for name := range l.document.features {
+			p.Uses(name)
+		}
+	}
+	for _, f := range l.fields {
+		if f.kind != fileField {
+			continue
+		}
+		file := l.valueOf(f).Interface().(sim.File)
+		if file.Name == "" {
+			continue
+		}
+		switch grid := openField(file, nil); {
+		case grid == nil && (f.tag.Get("geo") != "" || isNamedAsMap(file.Name)):
+			p.Uses(feature.Map)
+		case grid != nil && (!grid.IsText() || sidefiles.IsArchive(file.Data)):
+			p.Uses(feature.Heights)
+		}
+	}
+}
+
+// isNamedAsMap reports whether a file has the extension of features or roads.
+func isNamedAsMap(name string) bool {
+	extensions := []string{".osm", ".pbf", ".geojson", ".gpx", ".tntp", ".shp"}
+	return slices.Contains(extensions, strings.ToLower(path.Ext(name)))
+}
+
+// uses notes a feature of the table's rows.
+func (t *tableReader) uses(name string) {
+	if !slices.Contains(t.features, name) {
+		t.features = append(slices.Clip(t.features), name) // A draft of the reader shares the list.
+	}
+}
+
+// allFeatures returns the features of the table's file and rows.
+func (t *tableReader) allFeatures() []string {
+	if t.parquet == nil {
+		return t.features
+	}
+	return append(slices.Clip(t.features), feature.Parquet)
+}
