@@ -110,7 +110,7 @@ func (l *lookup) read() {
 		return
 	}
 	if l.daily {
-		l.Shift = c.clock().StartOfDay().Seconds()
+		l.Clock = c.clock()
 	}
 	if l.daily && l.Key == textType() {
 		l.readRota()

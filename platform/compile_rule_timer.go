@@ -1,7 +1,9 @@
 package platform
 
 import (
+	"fmt"
 	"reflect"
+	"regexp"
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/warning"
@@ -60,6 +62,7 @@ func (r *rule) compileAt(t *template, node scenario.Node) {
 		r.at = script.Constant(secondsType(), at.Seconds())
 	} else {
 		r.at = t.duration(node, t.scope(), `min:"0 s"`)
+		c.refuseComputedTimeOfDay(node, text)
 	}
 	if end := c.builder.PeekEnd(); r.at.Const && sim.Time(sim.FromSeconds(r.at.Number(nil))) >= end {
 		node.Warn(warning.AfterEnd, "change this time, or the scenario's end",
@@ -76,6 +79,24 @@ func (r *rule) compileAt(t *template, node scenario.Node) {
 	}
 	if isDaily {
 		c.doc.UsesTimeOfDay()
+	}
+}
+
+var paramInText = regexp.MustCompile(`\bparams\.(\w+)`)
+
+// refuseComputedTimeOfDay refuses a formula for a point in time that uses a param such as 14:00,
+// since that is a duration in a formula.
+func (c *compiler) refuseComputedTimeOfDay(node scenario.Node, formula string) {
+	for _, g := range paramInText.FindAllStringSubmatch(formula, -1) {
+		value := c.doc.Section("params").Get(g[1])
+		if !value.IsText() || c.wallClock().StartOfDay() == 0 {
+			continue
+		}
+		if d, half, isTimeOfDay := quantity.ReadClock(value.Text()); isTimeOfDay && !half {
+			node.Warn(warning.Refused,
+				fmt.Sprintf("give the param am or pm for a time of day, or write it as %q", d.String()),
+				"%s is written as a time of day, but a formula counts it from the start", g[0])
+		}
 	}
 }
 

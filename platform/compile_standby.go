@@ -37,6 +37,9 @@ func (t *template) addStandby(length Number, again func(*Platform)) *Standby {
 		}
 		s.state = State[standbyState]{t, t.addField("standby", reflect.TypeFor[standbyState]())}
 		changed := &script.Expr{Type: boolType(), Drifts: length.drifts(), Bool: s.hasChanged, Next: s.nextChange}
+		if changed.Drifts {
+			length.expr.Await()
+		}
 		t.needRuling()
 		t.conditions = append(t.conditions, &rule{when: changed, fire: func(p *Platform) {
 			*s.state.Of(p) = standbyState{}

@@ -78,7 +78,12 @@ func (s *Slot) compileSetting(node scenario.Node, in *scope, want script.Want) (
 	outer, outerDraws := c.settingInputs, c.scripts.HasDrawn
 	c.settingInputs = inputs
 	c.scripts.HasDrawn = false
-	c.scripts.Traced(inputs.decisions, func() { e = c.values.expression(node, in, want) })
+	c.scripts.Traced(inputs.decisions, func() {
+		inputs.names = c.scripts.Read(func() *script.Expr {
+			e = c.values.expression(node, in, want)
+			return e
+		}).Names
+	})
 	inputs.drifts = e.Drifts
 	inputs.draws = c.scripts.HasDrawn
 	c.settingInputs = outer
@@ -113,7 +118,10 @@ func (s *Slot) refuseMissedChange(n Number) {
 	}
 	name := settingName(f)
 	cause := cmp.Or(n.inputs.drifting(), "a value")
+	isDelay := f.Tag.Get("unit") == "s" && !n.inputs.hasStandby && !n.inputs.isFollowed
 	switch reading := n.inputs.reading; {
+	case isDelay && (reading == readAtUse || reading == readAtWait) && s.compiler.endlessAtTimes(n) != "":
+		refuseEndless(n, "use a finite time, and switch "+s.name+" off and on in rules with when")
 	case reading == "" || reading == readAtUse || reading == readInitial:
 	case reading == readAtWait && !n.Exponential():
 	case reading == readAtWait && !n.canBeFollowed():

@@ -97,8 +97,8 @@ func (c *calendar) assumption(f *field, text string) *fault {
 	case clock && start > 0 && f.isPointInTime():
 		return faultf("for a time of day, add am or pm", "%s means %v after the start, as it did when this run began", quote(text), d)
 	case clock && start > 0 && d >= start:
-		return faultf(fmt.Sprintf("write %q if you mean that", d.String()),
-			"%s is read as a duration, since the model does not declare a point in time here", quote(text))
+		return faultf(fmt.Sprintf("for a duration, write %q", d.String()),
+			"%s is a time of day only where the model takes a point in time, and elsewhere a duration", quote(text))
 	}
 	return f.measure.Assumption(text)
 }

@@ -60,7 +60,7 @@ func (c Clock) SpanAt(t sim.Time) Span {
 	}
 	date := c.start.Add(time.Duration(t))
 	_, offset := date.Zone()
-	span.Shift = sim.Second.Mul(int64(offset - c.offset))
+	span.Shift = sim.Duration(offset-c.offset) * sim.Second
 	from, until := date.ZoneBounds()
 	if !from.IsZero() {
 		span.From = sim.Time(from.Sub(c.start))

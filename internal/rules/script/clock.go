@@ -47,6 +47,11 @@ func (c Clock) spanOf(seconds float64) (from, until, shift float64) {
 	return span.From.Seconds(), span.Until.Seconds(), (c.StartOfDay() + span.Shift).Seconds()
 }
 
+func (c Clock) changesBetween(low, high float64) bool {
+	_, until, _ := c.spanOf(low)
+	return c.Changes() && high >= until
+}
+
 // TimeOfDay compiles the time since midnight. It has no Rate, since it falls at midnight.
 func (c Clock) TimeOfDay() *Expr {
 	e := &Expr{Type: NumberOf("s"), Drifts: true, Clocked: true, isTimeOfDay: true, usesTimeOfDay: true}
@@ -109,11 +114,33 @@ func (t *Table) numberKey(c *Call) *Expr {
 	case key.isTimeOfDay:
 		return c.Report(`add "repeat: 1 d" to the table, or look it up with now`,
 			"%s is looked up by the time of day, but does not repeat every day", c.Name)
-	case key.usesTimeOfDay && t.Shift != 0:
+	case key.usesTimeOfDay && (t.Clock.StartOfDay() != 0 || t.Clock.Changes()):
 		return c.Report("use now instead of time_of_day",
 			"%s would treat this value as a time since the start, which is not the time of day in this run", c.Name)
 	}
 	return key
+}
+
+// endOfRowOnClock is endOfRow for a clock that changes. left is the way to the end of the row if it
+// does not. A linear table jumps when the clocks change, so that its row ends there too.
+func (t *Table) endOfRowOnClock(f *Frame, key *Expr, isInRow func(*Frame) bool, left float64) sim.Time {
+	x := key.Number(f)
+	from, until, _ := t.Clock.spanOf(x)
+	left = max(from-x, min(left, until-x))
+	end := firstChange(f, func(f *Frame) bool {
+		laterFrom, _, _ := t.Clock.spanOf(key.Number(f))
+		return laterFrom == from && isInRow(f)
+	}, true, f.Now.Add(max(sim.FromSeconds(left/key.Rate(f)), 1)))
+	if t.Linear || end == sim.Never {
+		return end
+	}
+	now := f.Now
+	defer func() { f.Now = now }()
+	f.Now = end
+	if isInRow(f) {
+		return t.endOfRow(f, key)
+	}
+	return end
 }
 
 // byWeekday returns the rows of a table that is looked up by the weekday, with one for each day of a

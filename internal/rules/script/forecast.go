@@ -165,7 +165,7 @@ func (t *Table) bound(key Interval) Interval {
 	switch {
 	case y.isUnknown():
 		return unbounded()
-	case firstPeriod != lastPeriod:
+	case firstPeriod != lastPeriod || t.Clock.changesBetween(key.Low, key.High):
 		return Interval{Low: t.low, High: t.high, Rough: true}
 	}
 	for _, row := range t.Rows[first+1 : max(first, last)+1] {

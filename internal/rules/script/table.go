@@ -20,8 +20,10 @@ type Table struct {
 	Rows       []Row
 	// Linear is set if values are interpolated. Otherwise each value applies until the next key.
 	Linear bool
-	// Period, unless 0, repeats the rows. Shift is then added to the argument.
-	Period, Shift float64
+	// Period, unless 0, repeats the rows.
+	Period float64
+	// Clock turns the argument of a table that repeats after whole days into the reading of a clock.
+	Clock Clock
 	// Otherwise is the value for a key outside the range of the rows, and for an unknown name. NaN
 	// makes such a lookup fail. If Otherwise is nil, a key out of range gets the value of the
 	// nearest row, and an unknown name fails.
@@ -91,11 +93,12 @@ func (t *Table) Complete() (line int, help, problem string) {
 func (t *Table) place(x float64) (within, period float64, i int) {
 	first, p := t.Rows[0].Key, t.Key.Precision()
 	if t.Period > 0 {
-		period = math.Floor((x + t.Shift - first) / t.Period)
+		_, _, shift := t.Clock.spanOf(x)
+		period = math.Floor((x + shift - first) / t.Period)
 		if p == rounding.Time {
-			x = x + t.Shift - fp.Unfused(period*t.Period)
+			x = x + shift - fp.Unfused(period*t.Period)
 		} else {
-			x = rounding.Sum(x+t.Shift, -fp.Unfused(period*t.Period))
+			x = rounding.Sum(x+shift, -fp.Unfused(period*t.Period))
 		}
 		x = max(x, first)
 		if p.AtMost(first+t.Period, x) {
@@ -199,7 +202,8 @@ func (t *Table) follow(value, key *Expr) {
 // endOfRow returns the time at which a key that is linear in time reaches another row.
 func (t *Table) endOfRow(f *Frame, key *Expr) sim.Time {
 	speed := key.Rate(f)
-	at, period, i := t.place(key.Number(f))
+	x := key.Number(f)
+	at, period, i := t.place(x)
 	ahead := i
 	if speed > 0 {
 		ahead++
@@ -207,8 +211,12 @@ func (t *Table) endOfRow(f *Frame, key *Expr) sim.Time {
 	if ahead < 0 || ahead == len(t.Rows) || speed == 0 {
 		return sim.Never
 	}
-	return firstChange(f, func(f *Frame) bool {
+	isInRow := func(f *Frame) bool {
 		_, laterPeriod, k := t.place(key.Number(f))
 		return laterPeriod == period && k == i
-	}, true, f.Now.Add(max(sim.FromSeconds((t.Rows[ahead].Key-at)/speed), 1)))
+	}
+	if t.Clock.Changes() {
+		return t.endOfRowOnClock(f, key, isInRow, t.Rows[ahead].Key-at)
+	}
+	return firstChange(f, isInRow, true, f.Now.Add(max(sim.FromSeconds((t.Rows[ahead].Key-at)/speed), 1)))
 }

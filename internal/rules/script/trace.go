@@ -112,6 +112,9 @@ func (t *Table) traceRow(trace *Trace, key float64) {
 	if period > -maxWhole && period < maxWhole {
 		trace.Note(int64(period))
 	}
+	if t.Clock.Changes() {
+		trace.Note(int64(t.Clock.SpanAt(sim.Time(sim.FromSeconds(key))).From))
+	}
 }
 
 func (f *Frame) traces() bool { return f != nil && f.Trace != nil }

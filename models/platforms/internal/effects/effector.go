@@ -256,10 +256,11 @@ func (e *effector) findStores() {
 
 func (e *effector) installRepeat() {
 	e.next = platform.DefineState[sim.Ref](e.slot)
+	var every *platform.Standby
 	wait := func(p *platform.Platform) {
 		at := sim.Never
 		if e.slot.Working(p) {
-			at = p.Now().Add(max(e.Every.Duration(p), 1))
+			at = p.Now().Add(max(every.Length(p), 1))
 		}
 		platform.Reschedule(p, e.repeat, e.next.Of(p), at)
 	}
@@ -270,6 +271,7 @@ func (e *effector) installRepeat() {
 			e.useOnAny(p)
 		}
 	})
+	every = e.slot.Standby("every", e.Every, wait)
 	e.slot.OnStart(wait)
 	if e.Every.Exponential() {
 		e.slot.Follow("every", e.Every, wait)
