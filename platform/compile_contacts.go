@@ -214,13 +214,9 @@ func (s *sighted) addDerived() {
 		}
 		return e
 	})
-	add("bearing", "the direction to that position", s.relative("deg", pair.bearing,
-		func(p *Platform, c *Contact) float64 { return w.Bearing(p.Position(), c.Position) }))
-	add("elevation", "the angle of that position above the horizontal", s.relative("deg", pair.elevation,
-		func(p *Platform, c *Contact) float64 {
-			_, elevation := w.Sight(p.Position(), c.Position)
-			return elevation
-		}))
+	add("bearing", "the direction to that position", s.relative("deg", pair.bearing, (*Platform).bearingOf))
+	add("elevation", "the angle of that position above the horizontal",
+		s.relative("deg", pair.elevation, (*Platform).elevationOf))
 	add("range_rate", "the rate at which the straight-line distance to it increases",
 		s.relative("m/s", pair.rangeRate, (*Platform).rangeRate))
 	add("aspect", "the direction from which it is seen: 0 deg is from ahead, 180 deg from behind",

@@ -223,6 +223,13 @@ func (p *Platform) seeAny(id sim.EntityID) (sim.Seen, bool) {
 	return p.seeUnnamedParent(id)
 }
 
+func (p *Platform) bearingOf(c *Contact) float64 { return p.world.Bearing(p.Position(), c.Position) }
+
+func (p *Platform) elevationOf(c *Contact) float64 {
+	_, elevation := p.world.Sight(p.Position(), c.Position)
+	return elevation
+}
+
 // rangeRate returns how fast the straight line from the platform to a contact grows, in m/s.
 func (p *Platform) rangeRate(c *Contact) float64 {
 	w, own := p.world, p.Position()
