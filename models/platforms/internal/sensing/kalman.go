@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/platform"
@@ -22,7 +21,7 @@ type kalmanSettings struct {
 	Confirm      int          `default:"3" min:"1" max:"64" doc:"the number of plots needed to confirm a track"`
 	OutOf        int          `param:"out_of" min:"1" max:"64" optional:"yes" doc:"the number of initial scans within which a track must get those plots; confirm + 1 by default"`
 	LoseAfter    int          `param:"lose_after" default:"4" min:"1" max:"64" doc:"the number of consecutive scans without a plot after which a confirmed track is dropped"`
-	Timeout      sim.Duration `default:"1 min" above:"0 s" doc:"the time after its last plot at which any track is dropped"`
+	Timeout      sim.Duration `above:"0 s" optional:"yes" doc:"the time after its last plot at which any track is dropped; by default 1 min, or as many scans as a track may miss if those take longer"`
 }
 
 // plot is a measured position. Only scoring may read Truth, which is 0 for a false alarm.
@@ -63,6 +62,7 @@ type kalman struct {
 	state                       platform.State[kalmanState]
 	confirmed, updated, dropped platform.Signal[plotTrack]
 	expiry                      sim.Event[sim.None]
+	timeout                     *trackTimeout
 	// gateSize is the quantile of chi-square with two degrees of freedom at Gate.
 	gateSize float64
 }
@@ -94,6 +94,7 @@ func installKalman(slot *platform.Slot, set *kalmanSettings) {
 			"a track has received enough plots, and has been assigned its number"),
 		updated:  platform.DefineSignal[plotTrack](slot, "updated", "a confirmed track has received another plot"),
 		dropped:  platform.DefineSignal[plotTrack](slot, "dropped", "a confirmed track has ended"),
+		timeout:  newTimeout(slot, set.Timeout),
 		gateSize: -2 * fp.Log(1-set.Gate),
 	}
 	set.OutOf = cmp.Or(set.OutOf, set.Confirm+1)
@@ -103,7 +104,7 @@ func installKalman(slot *platform.Slot, set *kalmanSettings) {
 	// The priority sim.State lets a scan at the instant of the timeout come first.
 	k.expiry = platform.DefineEvent(slot, "expiry", sim.State, func(p *platform.Platform, _ sim.None) {
 		k.state.Of(p).Expiry = sim.Ref{}
-		k.drop(p, func(t *filteredTrack) bool { return t.Facts.Time.Add(k.Timeout) <= p.Now() })
+		k.drop(p, func(t *filteredTrack) bool { return t.Facts.Time.Add(k.timeout.of(p)) <= p.Now() })
 	})
 	slot.OnSwitch(func(p *platform.Platform, working bool) {
 		k.drop(p, func(*filteredTrack) bool { return !working })
@@ -123,6 +124,7 @@ func (k *kalman) listenToSensors() {
 			used = append(used, s)
 		}
 	}
+	k.timeout.checkWritten(used, false)
 	noneScans := len(used) == 0 && len(all) >= len(k.Sensors)
 	namesUnusable := len(used) < len(all) && named.Exists()
 	if len(all) == 0 && !named.Exists() {
@@ -133,12 +135,7 @@ func (k *kalman) listenToSensors() {
 }
 
 func (k *kalman) listenTo(s *sensor, index int) {
-	if period, _ := s.Every.Range(); k.Timeout > 0 && period > k.Timeout.Seconds() {
-		k.slot.Setting("timeout").Warn(warning.DoubtfulValue,
-			"give "+k.slot.String()+" a longer timeout", "tracks are dropped between two scans of %s", s.slot)
-	} else {
-		s.warnOfTimeout(k.slot, k.Timeout)
-	}
+	k.timeout.outlast(s, float64(max(k.LoseAfter, k.OutOf-k.Confirm+1)))
 	add := func(p *platform.Platform, at sim.Vec, truth sim.EntityID) {
 		state := k.state.Of(p)
 		position := errorsOf(s).unbiased(&k.Geometry, p.Position(), at)
@@ -320,7 +317,7 @@ func (k *kalman) drop(p *platform.Platform, ends func(*filteredTrack) bool) {
 	for i := range state.Tracks {
 		if t := &state.Tracks[i]; !ends(t) {
 			state.Tracks[kept] = *t
-			next = min(next, t.Facts.Time.Add(k.Timeout))
+			next = min(next, t.Facts.Time.Add(k.timeout.of(p)))
 			kept++
 		} else if t.Facts.Number > 0 {
 			k.dropped.Raise(p, k.shown(p, t))

@@ -106,6 +106,8 @@ func installRadio(slot *platform.Slot, set *radioSettings) {
 	r.arrive = platform.DefineDelivery(slot, "arrive", r.receive)
 	slot.JoinsQueues()
 	slot.Provide(r)
+	reporters := platform.Shared[senders](slot)
+	reporters.radios = append(reporters.radios, r)
 	if r.wired() {
 		slot.SendsAnywhere()
 	} else {

@@ -74,6 +74,8 @@ type sensor struct {
 	// A sensor with the setting stretch has turns, and any other that scans has the event scan.
 	turns *platform.Periodic
 	scan  sim.Event[sim.None]
+	// onPeriod holds the functions that each scan tells the time until the next one.
+	onPeriod []func(*platform.Platform, sim.Duration)
 	// mayReadContacts is set if the probability may read the contacts in the middle of a scan.
 	mayReadContacts bool
 	// facing is the platform's last motion over the ground, if the sector turns with it.
@@ -119,6 +121,8 @@ func installSensor(slot *platform.Slot, set *sensorSettings) {
 	s.found = s.defineSignal("found", "it has detected a platform that was not yet a contact")
 	s.lost = s.defineSignal("lost", "it has lost a contact; the fields are those of the last detection")
 	slot.Provide(s)
+	all := platform.Shared[senders](slot)
+	all.sensors = append(all.sensors, s)
 	s.declareNames()
 	s.declarePlots()
 	s.findServices()

@@ -5,7 +5,6 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/prefetch"
-	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/models/platforms/internal/sortedlist"
 	"github.com/simnode/simnode/platform"
@@ -79,9 +78,12 @@ func (s *sensor) scanned(p *platform.Platform, scans int) {
 	} else {
 		s.scan.Schedule(p.Context(), period, sim.None{})
 	}
+	for _, tell := range s.onPeriod {
+		tell(p, period)
+	}
 	prefetch.Slice(state.Held)
 	reach := s.reachNow(p, state)
-	chancy := s.Law == inverseCube || s.Probability.Given() || (s.equation != nil && s.equation.detector.below != nil)
+	chancy := s.isChancy()
 	plain := !chancy && s.Sector == 360 && !s.hasLimits() && !p.Aboard()
 	var jams []jam
 	if s.equation != nil {
@@ -111,11 +113,19 @@ func (s *sensor) scanned(p *platform.Platform, scans int) {
 	case s.LoseAfter.Given():
 		s.lose(p, state, int(min(math.Ceil(s.LoseAfter.Of(p)), math.MaxInt32)))
 	case chancy:
-		s.lose(p, state, 3)
+		s.lose(p, state, usualLoseAfter)
 	default:
 		s.lose(p, state, 1)
 	}
 	s.endScan(p, state, reach)
+}
+
+// usualLoseAfter is the default of lose_after for a sensor that detects by chance.
+const usualLoseAfter = 3
+
+// isChancy reports whether a scan may miss a platform that it covers.
+func (s *sensor) isChancy() bool {
+	return s.Law == inverseCube || s.Probability.Given() || (s.equation != nil && s.equation.detector.below != nil)
 }
 
 // reachNow returns the sensor's range in the current weather.
@@ -183,16 +193,6 @@ func atLeastOnce(chance float64, scans int) float64 {
 		return chance
 	}
 	return 1 - fp.Pow(1-chance, float64(scans))
-}
-
-// warnOfTimeout warns if a tracker would drop its tracks between two stretched scans.
-func (s *sensor) warnOfTimeout(tracker *platform.Slot, timeout sim.Duration) {
-	period, _ := s.Every.Range()
-	if longest := sim.FromSeconds(period * float64(s.Stretch)); s.Stretch > 1 && timeout > 0 && longest > timeout {
-		tracker.Setting("timeout").Warn(warning.DoubtfulValue,
-			"give "+tracker.String()+" a longer timeout, or the sensor a lower stretch",
-			"tracks are dropped between two scans of %s, which may stretch to %v", s.slot, longest)
-	}
 }
 
 // groundVelocity returns the velocity of a motion in m/s to the east and to the north.

@@ -16,7 +16,7 @@ type trackerSettings struct {
 	Reports  []string     `optional:"yes" names:"message" doc:"the message types that it treats as reports"`
 	Radios   []string     `optional:"yes" doc:"the radios that receive the reports; by default all radios on its platform"`
 	Confirm  int          `default:"1" min:"1" doc:"the number of hits (detections and reports) needed to confirm a track"`
-	Timeout  sim.Duration `default:"1 min" above:"0 s" doc:"the time after its last hit at which a track is dropped"`
+	Timeout  sim.Duration `above:"0 s" optional:"yes" doc:"the time after its last hit at which a track is dropped; by default 1 min, or longer where sensors keep a missed contact longer or reports come less often"`
 	Memory   sim.Duration `default:"30 s" above:"0 s" doc:"the age at which a hit has weight 1/e in the fit; longer values smooth errors, shorter values follow turns"`
 	Unknowns bool         `default:"false" doc:"whether values that no hit has supplied are unknown instead of 0: strength, signature and, until there are hits from two different times, speed and course"`
 }
@@ -51,6 +51,7 @@ type tracker struct {
 	confirmed, updated, dropped platform.Signal[track]
 	expiry                      sim.Event[sim.None]
 	nearest                     *platform.Member
+	timeout                     *trackTimeout
 }
 
 func TrackerPart() platform.Part {
@@ -78,6 +79,7 @@ func installTracker(slot *platform.Slot, set *trackerSettings) {
 		confirmed: platform.DefineSignal[track](slot, "confirmed", "a track has received enough hits"),
 		updated:   platform.DefineSignal[track](slot, "updated", "a confirmed track has received another hit"),
 		dropped:   platform.DefineSignal[track](slot, "dropped", "a confirmed track has ended")}
+	t.timeout = newTimeout(slot, set.Timeout)
 	// Its class lets a hit at the instant of the timeout come first.
 	t.expiry = platform.DefineEvent(slot, "expiry", sim.State, func(p *platform.Platform, _ sim.None) {
 		t.state.Of(p).Expiry = sim.Ref{}
@@ -90,6 +92,7 @@ func installTracker(slot *platform.Slot, set *trackerSettings) {
 		t.listenTo(s, 1<<i)
 	}
 	t.listenToReports()
+	t.fitTimeout(sensors)
 	named := slot.Setting("sensors")
 	if len(sensors) == 0 && len(set.Sensors) == 0 && len(set.Reports) == 0 {
 		if named.Exists() {
@@ -100,11 +103,19 @@ func installTracker(slot *platform.Slot, set *trackerSettings) {
 	}
 }
 
+func (t *tracker) fitTimeout(sensors []platform.Sensor) {
+	var scanning []*sensor
+	for _, provided := range sensors {
+		if s, builtIn := provided.(*sensor); builtIn && !s.Follows() {
+			scanning = append(scanning, s)
+			t.timeout.outlast(s, s.scansOfAContact())
+		}
+	}
+	t.timeout.checkWritten(scanning, len(scanning) < len(sensors) || len(t.Reports) > 0)
+}
+
 func (t *tracker) listenTo(s platform.Sensor, bit uint32) {
 	if f, ok := s.(follower); !ok || !f.Follows() {
-		if scanner, builtIn := s.(*sensor); builtIn {
-			scanner.warnOfTimeout(t.slot, t.Timeout)
-		}
 		s.Detected().Listen(t.slot, func(p *platform.Platform, c *platform.Contact) { t.hit(p, c, 0, (*track).describe) })
 		return
 	}
@@ -218,7 +229,7 @@ func (t *tracker) predicted(p *platform.Platform, k *keptTrack) track {
 // sensor does not repeat itself, so its hits are kept even while the tracker is not working.
 func (t *tracker) hit(p *platform.Platform, c *platform.Contact, follower uint32, describe func(*track, *platform.Contact)) {
 	state, working := t.state.Of(p), t.slot.Working(p)
-	if (!working && follower == 0) || c.Time.Add(t.Timeout) < p.Now() {
+	if (!working && follower == 0) || c.Time.Add(t.timeout.of(p)) < p.Now() {
 		return
 	}
 	at, known := state.find(c.ID)
@@ -252,11 +263,11 @@ func (t *tracker) hit(p *platform.Platform, c *platform.Contact, follower uint32
 }
 
 // timeoutOf returns when a track is dropped, unless it gets another hit.
-func (t *tracker) timeoutOf(k *keptTrack) sim.Time {
+func (t *tracker) timeoutOf(p *platform.Platform, k *keptTrack) sim.Time {
 	if k.Followers != 0 {
 		return sim.Never
 	}
-	return k.Track.Time.Add(t.Timeout)
+	return k.Track.Time.Add(t.timeout.of(p))
 }
 
 func (t *tracker) raise(p *platform.Platform, s platform.Signal[track], k *keptTrack) {
@@ -267,7 +278,7 @@ func (t *tracker) raise(p *platform.Platform, s platform.Signal[track], k *keptT
 
 // await makes sure of an event no later than the timeout of a track.
 func (t *tracker) await(p *platform.Platform, k *keptTrack) {
-	expiry, due := &t.state.Of(p).Expiry, k.Track.Time.Add(t.Timeout)
+	expiry, due := &t.state.Of(p).Expiry, k.Track.Time.Add(t.timeout.of(p))
 	if k.Followers == 0 && (*expiry == sim.Ref{} || due < expiry.At) {
 		platform.Reschedule(p, t.expiry, expiry, due)
 	}
@@ -282,7 +293,7 @@ func (t *tracker) sweep(p *platform.Platform) {
 	next := sim.Never
 	for i := range state.Tracks {
 		k := &state.Tracks[i]
-		due := t.timeoutOf(k)
+		due := t.timeoutOf(p, k)
 		alive := working && due > p.Now() && !k.IsGapInState()
 		switch {
 		case k.Confirmed && !alive:

@@ -49,7 +49,7 @@ func (t *tracker) index(p *platform.Platform) *trackIndex {
 	index.timeouts = index.timeouts[:0]
 	for i := range tracks {
 		if k := &tracks[i]; k.Followers == 0 && !k.IsGapInState() {
-			index.timeouts.Push(t.timeoutOf(k), k.Track.ID)
+			index.timeouts.Push(t.timeoutOf(p, k), k.Track.ID)
 		}
 	}
 	return index
@@ -138,7 +138,7 @@ func (t *tracker) insert(p *platform.Platform, at int, k *keptTrack) int {
 		return at
 	}
 	if k.Followers == 0 {
-		index.timeouts.Push(t.timeoutOf(k), k.Track.ID)
+		index.timeouts.Push(t.timeoutOf(p, k), k.Track.ID)
 	}
 	state.Tracks, at = gaplist.Insert(state.Tracks, &index.tally, at, *k)
 	return at
@@ -182,7 +182,7 @@ func (t *tracker) noteMotion(p *platform.Platform, k *keptTrack) {
 // noteTimeout is called when a sensor has stopped following a track.
 func (t *tracker) noteTimeout(p *platform.Platform, k *keptTrack) {
 	if index := t.index(p); index != nil && k.Followers == 0 {
-		index.timeouts.Push(t.timeoutOf(k), k.Track.ID)
+		index.timeouts.Push(t.timeoutOf(p, k), k.Track.ID)
 	}
 }
 
@@ -200,7 +200,7 @@ func (t *tracker) sweepDue(p *platform.Platform) {
 		first := index.timeouts[0]
 		due := sim.Never
 		if at, known := state.find(first.Value); known {
-			due = t.timeoutOf(&state.Tracks[at])
+			due = t.timeoutOf(p, &state.Tracks[at])
 		}
 		switch {
 		case due == sim.Never:

@@ -48,6 +48,7 @@ func (t *tracker) listenToReports() {
 			at.Errorf("declare it under messages, which contains ["+strings.Join(names, ", ")+"]", "there is no message %q", name)
 		default:
 			r := reportOf(slot, types[index], at)
+			t.timeout.outlastReports(types[index], r.time != nil)
 			describe := r.describe
 			for _, radio := range radios {
 				radio.Inbox().Signal(types[index]).Listen(slot, func(p *platform.Platform, m *platform.Message) {
