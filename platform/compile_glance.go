@@ -147,7 +147,7 @@ func (s *scope) distance(call *script.Call) *script.Expr {
 	c := s.compiler
 	w := c.world
 	arg := func(name string) end {
-		e := call.Any(name, positionType())
+		e := s.asPlatformIfNamed(call.Any(name, positionType()), call.Place)
 		if e.Type != platformType() {
 			e = call.As(name, e, positionType())
 		}

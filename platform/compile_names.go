@@ -33,6 +33,7 @@ type symbols struct {
 	// comparedTexts holds the texts that a script compares a value with.
 	comparedTexts map[string]bool
 	sources       textSources
+	drawn         drawnNames
 	// hidden holds where each name is declared that an attribute of every platform hides.
 	hidden map[string]scenario.Node
 	// incomplete is set if a file that may name platforms could not be read.
@@ -49,6 +50,7 @@ func newSymbols(w *World) *symbols {
 		givenTexts:    map[Text]bool{},
 		comparedTexts: map[string]bool{},
 		sources:       newTextSources(),
+		drawn:         drawnNames{items: map[script.Type]map[Text]*script.Expr{}},
 		hidden:        map[string]scenario.Node{},
 	}
 }
@@ -228,6 +230,11 @@ func (sym *symbols) scriptsOf(d *definition) string {
 
 // declareTable declares a table, which is nil if it has a problem.
 func (sym *symbols) declareTable(name string, at scenario.Node, table *script.Table) {
+	if table != nil && table.Key.Kind != script.Number {
+		for _, row := range table.Rows {
+			sym.drawn.keys = append(sym.drawn.keys, row.Name)
+		}
+	}
 	e := sym.declareCallable(name, at, func(c *script.Call) *script.Expr {
 		if table == nil {
 			return script.Failed()

@@ -46,7 +46,7 @@ func (s *scope) Compared(text string, at script.Place) uint64 {
 	handle := c.names.intern(text)
 	c.names.comparedTexts[text] = true
 	c.deferred.later = append(c.deferred.later, func() {
-		if !c.names.givenTexts[handle] {
+		if !c.refuseNearMiss(text, at) && !c.names.givenTexts[handle] {
 			c.checkText(text, at)
 		}
 	})
@@ -243,6 +243,8 @@ func (s *scope) Convert(e *script.Expr, to script.Type, at script.Place) *script
 			s.compiler.refs.converted(e, named)
 			return named
 		}
+	default:
+		return s.convertName(e, to, at)
 	}
 	return nil
 }
@@ -280,6 +282,8 @@ func (s *scope) Members(of *script.Expr, at script.Place) (list []script.Member)
 			list = append(list, script.Member{Name: name, Get: func() *script.Expr { return s.coordinate(of, axis) }})
 		}
 		return list
+	case of.Type == textType() && !of.Const:
+		return s.membersOfName(of, at)
 	case of.Type != platformType() || s.template == nil:
 		return nil
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/base/warning"
@@ -76,6 +77,58 @@ func (c *compiler) checkText(text string, at script.Place) {
 		code = warning.UnknownName
 	}
 	at.Warn(code, help, "nothing in the scenario contains or sets the text %q", text)
+}
+
+// refuseNearMiss refuses a compared text if a param, in any run, is a misspelling of it. A param that
+// is further from all texts may be meant for an else, or for no branch at all.
+func (c *compiler) refuseNearMiss(text string, at script.Place) bool {
+	sym := c.names
+	chosen := c.doc.Alternatives().Chosen
+	if slices.Contains(chosen, text) {
+		return false
+	}
+	handle := sym.intern(text)
+	isParam := func(e *script.Expr) bool {
+		return e.Const && slices.Contains(chosen, c.world.String(Text(e.Handle(nil))))
+	}
+	mayAwaitParam := !sym.givenTexts[handle] && len(sym.sources.passedParams) > 0
+	if !mayAwaitParam && !slices.ContainsFunc(sym.sources.opposites[handle], isParam) {
+		return false
+	}
+	for _, value := range chosen {
+		if !sym.comparedTexts[value] && sym.globals[value] == nil && isNearMiss(value, text) {
+			at.Warn(warning.Refused, "correct one of the two, or give them names that differ more",
+				"a param is %q, which nothing is compared with, but this is %q", value, text)
+			return true
+		}
+	}
+	return false
+}
+
+// isNearMiss reports whether two words differ by a typing error, and not in the way of "fifo" and
+// "lifo", "plan1" and "plan2", or "policy_a" and "policy_b".
+func isNearMiss(a, b string) bool {
+	const shortestWithGap, shortestWithChange = 4, 6
+	x := []rune(strings.ToLower(a))
+	y := []rune(strings.ToLower(b))
+	if len(x) < len(y) {
+		x, y = y, x
+	}
+	if isSlip(a, b) || slices.Equal(x, y) {
+		return len(x) >= shortestWithGap
+	}
+	if len(x) < shortestWithGap || spelling.Distance(x, y) > 1 {
+		return false
+	}
+	i := 0
+	for i < len(y) && x[i] == y[i] {
+		i++
+	}
+	if i == 0 || unicode.IsDigit(x[i]) {
+		return false
+	}
+	isWithinWord := i+1 < len(x) && (unicode.IsLetter(x[i-1]) || unicode.IsLetter(x[i+1]))
+	return len(x) > len(y) || (len(x) >= shortestWithChange && isWithinWord)
 }
 
 // isSlip reports whether two words differ only in their capitals, or in the order of two

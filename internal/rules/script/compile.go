@@ -552,6 +552,13 @@ func (u *unit) match(a, b *Expr, x, y syntax.Expr) (*Expr, *Expr) {
 	aLacksUnit := FitsAnyUnit(a) || a.adopt != nil
 	bHasUnit := b.Type.Kind == Number && b.adopt == nil && !FitsAnyUnit(b)
 	onlyAIsRecord := a.Type.Kind == Record && b.Type.Kind != Record
+	// Any item has a name, but not every text names an item.
+	onlyBIsText := b.Type == HandleOf(Text) && !b.Const && a.Type != b.Type
+	if onlyBIsText && a.Type.Kind != Record {
+		if name := u.scope.Convert(a, b.Type, u.start(x)); name != nil {
+			return name, b
+		}
+	}
 	if (aLacksUnit && bHasUnit) || onlyAIsRecord {
 		return u.fit(a, Want{Type: b.Type}, u.start(x)), b
 	}
