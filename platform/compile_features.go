@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/feature"
+	"github.com/simnode/simnode/sim"
 )
 
 // reportFeatures tells the builder what the scenario uses, so that its stored work is computed
@@ -11,27 +12,44 @@ import (
 func (c *compiler) reportFeatures() {
 	w := c.world
 	c.builder.Uses(feature.Platforms)
+	c.builder.Uses(c.scripts.Features...)
+	c.usesIf(c.wallClock().StartOfDay() > 0, feature.LateStart)
+	c.usesIf(w.space.Spec().Kind == sim.Torus, feature.Torus)
 	c.usesIf(w.earth, feature.Earth)
 	c.usesIf(!w.earth, feature.Plane)
 	c.usesIf(w.instant, feature.NoLookahead)
+	c.usesIf(!w.instant, feature.SomeLookahead)
 	c.usesIf(!w.instant && w.lookahead < defaultLookahead, feature.ShortLookahead)
 	c.usesIf(!c.doc.Section("lookahead").Exists(), feature.DefaultLookahead)
 	c.usesIf(c.stops, feature.Stop)
 	c.usesIf(w.machines != nil, feature.TimeShares)
-	for _, t := range append(slices.Clip(w.templates), c.services) {
-		c.usesIf(t.spawned, feature.Spawn)
-		c.usesIf(len(t.watchers) > 0 || len(t.watches) > 0, feature.Watcher)
-		c.usesIf(t.readsParent && len(t.glances) > 0, feature.ParentLook)
-		c.usesIf(len(t.processes) > 0, feature.Process)
-		c.usesIf(t != c.services && !slices.Equal(t.slots, t.startOrder), feature.SettingAfterEvents)
-		for _, r := range t.rules {
-			c.usesIf(r.when != nil, feature.When)
-			c.usesIf(r.every != nil, feature.Every)
-			c.usesIf(r.at != nil, feature.At)
-		}
-		for _, s := range t.slots {
-			s.reportFeatures()
-		}
+	for _, t := range w.templates {
+		t.reportFeatures()
+	}
+	for _, s := range c.services.slots {
+		s.reportFeatures()
+	}
+}
+
+func (t *template) reportFeatures() {
+	c := t.compiler
+	c.usesIf(t.spawned, feature.Spawn)
+	c.usesIf(t.spawnedFrom>>t.number&1 != 0, feature.Fertile)
+	c.usesIf(len(t.watchers) > 0 || len(t.watches) > 0, feature.Watcher)
+	c.usesIf(t.readsParent && len(t.glances) > 0, feature.ParentLook)
+	c.usesIf(len(t.tested) > 0, feature.Condition)
+	c.usesIf(!slices.Equal(t.slots, t.startOrder), feature.SettingAfterEvents)
+	for _, r := range t.rules {
+		c.usesIf(r.when != nil, feature.When)
+		c.usesIf(r.every != nil, feature.Every)
+		c.usesIf(r.at != nil, feature.At)
+	}
+	for _, pr := range t.processes {
+		c.builder.Uses(feature.Process)
+		c.usesIf(pr.awaitsEvent(func(*signal) bool { return true }), feature.EventWait)
+	}
+	for _, s := range t.slots {
+		s.reportFeatures()
 	}
 }
 

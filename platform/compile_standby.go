@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
@@ -35,6 +36,7 @@ func (t *template) addStandby(length Number, again func(*Platform)) *Standby {
 		if s.isBlind {
 			return
 		}
+		c.builder.Uses(feature.EndlessWait)
 		s.state = State[standbyState]{t, t.addField("standby", reflect.TypeFor[standbyState]())}
 		changed := &script.Expr{Type: boolType(), Drifts: length.drifts(), Bool: s.hasChanged, Next: s.nextChange}
 		if changed.Drifts {

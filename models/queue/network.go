@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/sim"
 )
@@ -64,6 +65,7 @@ func newNetwork(b *sim.Builder, p *Params) (n *network, err error) {
 			}
 			cumulative /= total.sum
 		} else if total.isRoundedDown {
+			b.Uses(feature.InexactRoutes)
 			cumulative /= total.sum
 		}
 		n.cumulative = append(n.cumulative, cumulative)

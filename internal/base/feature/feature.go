@@ -1,8 +1,9 @@
 // Package feature names what a scenario can use. Setup reports those names, and the table of
 // corrections in package compat says which of them each correction concerns. They are not stored.
 //
-// Besides the constants, the compiler of platforms reports each part and service ("store"), and each
-// of their settings, members and events that are used ("store.drain").
+// Besides the constants, the compiler of platforms reports each part and service ("store"), each of
+// their settings, members and events that is used ("store.drain"), and each function that a script
+// calls ("log10()").
 package feature
 
 // The features of the model platforms.
@@ -14,6 +15,11 @@ const (
 	Stop      = "stop"
 	Earth     = "earth"
 	Plane     = "plane"
+	Torus     = "torus"
+	// LateStart is a start at another time of day than midnight.
+	LateStart = "start after midnight"
+	// Fertile is a template that can have descendants of its own kind.
+	Fertile = "spawn of its own kind"
 	// Watcher is a part that watches other platforms, such as a sensor.
 	Watcher = "watcher"
 	// ParentLook is a script that may look at the platform which has spawned its own.
@@ -26,8 +32,16 @@ const (
 	When  = "when"
 	Every = "every"
 	At    = "at"
+	// Condition is any condition that is awaited: by a rule, a process or a setting.
+	Condition = "condition"
+	// EventWait is a process's wait for an event, rather than for a command or a duration.
+	EventWait = "wait for an event"
+	// EndlessWait is a period or a delay that may change to or from inf.
+	EndlessWait = "length that may be inf"
 
-	// NoLookahead is a lookahead of 0, and ShortLookahead any other below the usual one.
+	// NoLookahead is a lookahead of 0, and SomeLookahead any other. ShortLookahead is such a one below
+	// the usual one.
+	SomeLookahead  = "lookahead above 0"
 	NoLookahead    = "lookahead 0"
 	ShortLookahead = "short lookahead"
 	// DefaultLookahead is reported by a scenario without the key lookahead.
@@ -37,6 +51,17 @@ const (
 	// what events change, such as a variable or another part.
 	SettingOverTime    = "setting over time"
 	SettingAfterEvents = "setting after events"
+)
+
+// The features of scripts.
+const (
+	While = "while"
+	// Comparison is one of numbers or positions.
+	Comparison = "comparison"
+	// Arithmetic is a sum, a difference, a remainder, or a product or quotient without a unit.
+	Arithmetic = "arithmetic"
+	// Lookup is the use of a table as a function.
+	Lookup = "lookup"
 )
 
 // The sorts of files.
@@ -59,10 +84,12 @@ const (
 	JoinedTimes = "date beside a time of day"
 )
 
-// The features of the model grid.
+// The features of the models grid and queue.
 const (
-	Feeders     = "feeders"
-	ZeroInLines = "zero in a table of lines"
+	// InexactRoutes is a station whose routes add up to almost 1.
+	InexactRoutes = "routes that add up to almost 1"
+	Feeders       = "feeders"
+	ZeroInLines   = "zero in a table of lines"
 )
 
 // The features of stored work, which no setup reports.

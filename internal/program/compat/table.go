@@ -38,6 +38,23 @@ func table() []correction {
 // repeat only takes time, but a missing one mixes two rules in one result.
 func since14() []correction {
 	return []correction{
-		row(v15, "quantities that differ only by rounding", "comparison"),
+		row(v15, "quantities that differ only by rounding", "comparison", "arithmetic", "lookup", "store"),
+		row(v15, "the ends of movers' legs", "mover"),
+		row(v15, "stores that are full or empty, and the movers that they supply", "store"),
+		row(v15, "conditions on contacts, bearings and coordinates",
+			"condition", "setting over time", "setting after events"),
+		row(v15, "the fields of missing contacts", "watcher", "tracker", "kalman"),
+		row(v15, "events that come while a process waits for others", "wait for an event"),
+		row(v15, "times of day after a start that is not at midnight", "start after midnight"),
+		row(v15, "the phase of rules with at and every on platforms that start late",
+			"at + every + spawn", "at + every + table of tracks"),
+		row(v15, "periods and delays that were inf", "length that may be inf"),
+		row(v15, "effectors and aggregates beside queues", "effector", "aggregate"),
+		row(v15, "ties between spawned platforms at queues with a lookahead", "lookahead above 0 + spawn + resource",
+			"lookahead above 0 + spawn + dispatcher", "lookahead above 0 + spawn + buffer"),
+		row(v15, "ranges beyond half of a torus", "torus"),
+		row(v15, "the default timeout of tracks", "tracker", "kalman"),
+		row(v15, "the limit on spawning at one instant", "spawn of its own kind"),
+		row(v15, "routes between stations that were rounded down", "routes that add up to almost 1"),
 	}
 }

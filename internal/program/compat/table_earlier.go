@@ -69,8 +69,8 @@ func ofPlatformsUpTo14() []correction {
 		row(v13, "counts of platforms whose tracks have not begun", "table of tracks"),
 
 		row(v14, "requests, gets and puts whose wait has ended", "process + ticket", "process + porter"),
-		row(v14, "waits for the event that ends a process's own command", "process"),
-		row(v14, "parts that are broken, and stores that are full or empty already", "process",
+		row(v14, "waits for the event that ends a process's own command", "wait for an event"),
+		row(v14, "parts that are broken, and stores that are full or empty already", "wait for an event",
 			"store.full + store.fill", "store.full + store.add", "store.full + store.set_drain",
 			"store.empty + store.take", "store.empty + store.set_drain"),
 		row(v14, "work at a resource that fails without on_failure", "resource + failure", "resource.fail"),

@@ -77,6 +77,8 @@ type Compiler struct {
 	Tests []Test
 	// ExponentialTimes lists the calls that draw a duration from an exponential distribution.
 	ExponentialTimes []Place
+	// Features names what the scripts use, such as feature.Arithmetic or "log10()".
+	Features []string
 	// Observer is nil unless the references of scripts are wanted.
 	Observer Observer
 	// OnTextComparison, unless nil, is called for each two texts that a script compares.
@@ -197,6 +199,7 @@ func (u *unit) parse() ([]syntax.Stmt, bool) {
 	file, err := new(syntax.FileOptions).Parse("", u.readLiterals(), 0)
 	if err == nil {
 		restoreNames(file)
+		u.noteFeatures(file)
 		return file.Stmts, true
 	}
 	offset, message := 0, err.Error()

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"math"
 
-	"go.starlark.net/syntax"
-
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/base/rounding"
 	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/sim"
+	"go.starlark.net/syntax"
 )
 
 func (u *unit) unary(n *syntax.UnaryExpr) *Expr {
@@ -182,6 +182,9 @@ func compare(at Place, op syntax.Token, a, b *Expr) *Expr {
 	if !a.OK() || !b.OK() {
 		return Failed()
 	}
+	if a.Type.Kind == Number || a.Type.Kind == Position {
+		at.unit.uses(feature.Comparison)
+	}
 	e := &Expr{Type: Type{Kind: Bool}}
 	switch kind := a.Type.Kind; {
 	case op == syntax.NEQ:
@@ -277,6 +280,9 @@ func arithmetic(at Place, op syntax.Token, a, b *Expr) *Expr {
 	}
 	if low, high := e.Range(); e.Type.Dim == (units.Dim{}) {
 		e.widen(rounding.Plain(low), rounding.Plain(high))
+	}
+	if isProduct := op == syntax.STAR || op == syntax.SLASH; !isProduct || e.Type.Dim == (units.Dim{}) {
+		at.unit.uses(feature.Arithmetic)
 	}
 	if !possible {
 		return at.Report("check the units", "the unit of the result has too high an exponent")

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/base/rounding"
 	"github.com/simnode/simnode/sim"
 )
@@ -130,6 +131,7 @@ func (t *Table) at(x float64) float64 {
 
 // Compile compiles a call of the table.
 func (t *Table) Compile(c *Call) *Expr {
+	c.unit.uses(feature.Lookup)
 	const lacks = "the table %s has no value for %v%s: add a row, or set \"otherwise\" to a value"
 	if t.observed {
 		return c.Report("draw from it with empirical("+c.Name+"), or give it two columns",
