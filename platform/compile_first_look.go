@@ -50,19 +50,27 @@ func (t *template) afterFirstLook(condition script.Reading, sightings []sighting
 		return f.Now <= sim.Time(world.lookahead) && !slices.ContainsFunc(watches, hasLooked)
 	}
 	plain := condition.Expr
-	return &script.Expr{
-		Type:   plain.Type,
-		Drifts: true,
-		Bool:   func(f *script.Frame) bool { return plain.Bool(f) && !isBlind(f) },
-		Next: func(f *script.Frame) sim.Time {
-			switch {
-			case isBlind(f) && plain.Bool(f):
-				return sim.Time(world.lookahead + 1)
-			case plain.Drifts:
-				return plain.Next(f)
-			}
-			return sim.Never
-		},
+	holds := func(f *script.Frame) bool { return plain.Bool(f) && !isBlind(f) }
+	next := func(f *script.Frame) sim.Time {
+		switch {
+		case isBlind(f) && plain.Bool(f):
+			return sim.Time(world.lookahead + 1)
+		case plain.Drifts:
+			return plain.Next(f)
+		}
+		return sim.Never
+	}
+	return &script.Expr{Type: plain.Type, Drifts: true, Bool: withoutExpected(holds), Next: withoutExpected(next)}
+}
+
+// withoutExpected hides Watch.Expected from a condition, whose rule should get the true motions.
+func withoutExpected[T any](compute func(*script.Frame) T) func(*script.Frame) T {
+	return func(f *script.Frame) T {
+		p := platformOf(f)
+		p.waitsForLook = true
+		value := compute(f)
+		p.waitsForLook = false
+		return value
 	}
 }
 
@@ -79,16 +87,27 @@ func (c *compiler) refuseBlindStarts() {
 			if r == nil || t.spawned {
 				continue
 			}
-			const text = "%s has not looked yet when the platform starts, so this rule always finds it without contacts"
+			const text = "%s has not looked yet when the platform starts, so this rule misses its contacts"
 			if t.watchOf(sensor) == nil {
 				r.node.Get("on").Warn(warning.Refused,
 					"replace \"on: start\" with \"on: "+sensor.name+".scanned, once: true\"", text, sensor.name)
-			} else if !c.world.instant { // with lookahead 0, it sees the platforms that started before
+			} else if !c.world.instant && t.watchOf(sensor).missesAtStart() {
 				r.node.Get("on").Warn(warning.Refused,
 					"add \"after: "+c.world.lookahead.Mul(2).String()+"\" to the rule", text, sensor.name)
 			}
 		}
 	}
+}
+
+// missesAtStart reports whether the watch may find others than the platforms that it expects.
+func (w *Watch) missesAtStart() bool {
+	world := w.slot.template.world
+	isListed := func(t *template) bool {
+		return slices.ContainsFunc(world.listings, func(l listing) bool { return l.template == t })
+	}
+	return slices.ContainsFunc(world.templates, func(t *template) bool {
+		return world.Includes(w.zone.Whom, t.handle) && (t.spawned || !isListed(t))
+	})
 }
 
 // onlyReaderAtStart returns a rule on start that reads the contacts of a built-in sensor, unless
@@ -115,13 +134,23 @@ func (t *template) asksOfParent(parent *template) bool {
 	return t.readsParent && len(t.glances) > 0 && slices.Contains(t.parents, parent)
 }
 
-// keepIfParents keeps how the platforms of a batch start, if children that they spawn at once may
-// look at them, and reports whether it did. A platform with a name is kept anyway.
-func (w *World) keepIfParents(b *batch) bool {
-	asks := func(t *template) bool { return t.asksOfParent(b.template) }
-	if w.instant || b.public.Name != 0 || b.tracks != nil || !slices.ContainsFunc(w.templates, asks) {
+// expects reports whether a watch of t reads how the platforms of another template start.
+func (t *template) expects(other *template) bool {
+	return slices.ContainsFunc(t.watches, func(w *Watch) bool {
+		return w.expects && t.world.Includes(w.zone.Whom, other.handle)
+	})
+}
+
+// keepIfSeen keeps how the platforms of a batch start, if a sensor or children that they spawn at
+// once may look at them, and reports whether it did.
+func (ros *roster) keepIfSeen(b *batch) bool {
+	w := ros.world
+	looks := func(t *template) bool {
+		return (t.asksOfParent(b.template) && b.public.Name == 0) || t.expects(b.template)
+	}
+	if w.instant || b.tracks != nil || !slices.ContainsFunc(w.templates, looks) {
 		return false
 	}
-	w.unnamedParents = append(w.unnamedParents, parents{b.template, b.first, b.positions, b.publicOf})
+	w.listings = append(w.listings, newListing(b.template, b.first, b.positions, b.publicOf))
 	return true
 }

@@ -34,7 +34,7 @@ const maxPlatforms = 10_000_000
 
 // batch is the platforms of one entry of the section platforms.
 type batch struct {
-	// isKept is set if the world keeps where its platforms start; see World.keepIfParents.
+	// isKept is set if the world keeps where its platforms start; see roster.keepIfSeen.
 	isKept   bool
 	node     scenario.Node
 	template *template
@@ -336,7 +336,7 @@ func (ros *roster) addPlatforms() {
 				}
 			}
 		})
-		b.isKept = w.keepIfParents(b)
+		b.isKept = ros.keepIfSeen(b)
 		ros.allowRedraw(b)
 	}
 	ros.batches = nil

@@ -180,8 +180,9 @@ func (p *Platform) appendConditions(list []sim.Condition, s *selection) []sim.Co
 }
 
 // See returns a platform as Near would, if it is within the longest radius that the template has
-// declared. During the first lookahead, when nobody has published yet, a platform with a name is
-// seen at rest where it starts. Unlike Near, See also finds one that is aboard another.
+// declared. During the first lookahead, when nobody has published yet, a platform with a name, a
+// parent or one of Watch.Expected is seen at rest where it starts. Unlike Near, See also finds one
+// that is aboard another.
 func (p *Platform) See(id sim.EntityID) (sim.Seen, bool) {
 	if i := p.berthOf(id); i >= 0 {
 		return p.seeHere(p.berths()[i]), true
@@ -195,7 +196,12 @@ func (p *Platform) See(id sim.EntityID) (sim.Seen, bool) {
 		}
 	}
 	n := p.world.named[id]
-	if n == nil || n.template == nil || n.absent || id == p.ID() {
+	switch {
+	case id == p.ID():
+		return sim.Seen{}, false
+	case n == nil:
+		return p.seeListed(id)
+	case n.template == nil || n.absent:
 		return sim.Seen{}, false
 	}
 	return p.seeAtStart(id, n), true
@@ -210,17 +216,12 @@ func (p *Platform) seeAtStart(id sim.EntityID, n *named) sim.Seen {
 	return s
 }
 
-// seeAny is See for any platform, this one included. During the first lookahead it also sees the
-// platform's parent.
+// seeAny is See for any platform, this one included.
 func (p *Platform) seeAny(id sim.EntityID) (sim.Seen, bool) {
 	if id == p.ID() {
 		return p.seeHere(berth{id, p.Template(), p.core.Public}), true
 	}
-	seen, ok := p.See(id)
-	if ok || p.Now() >= sim.Time(p.world.lookahead) || id != p.Parent() {
-		return seen, ok
-	}
-	return p.seeUnnamedParent(id)
+	return p.See(id)
 }
 
 func (p *Platform) bearingOf(c *Contact) float64 { return p.world.Bearing(p.Position(), c.Position) }

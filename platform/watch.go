@@ -88,6 +88,7 @@ type Watch struct {
 	watcher *watcher
 	state   State[watching]
 	wake    sim.Event[sim.None]
+	expects bool
 }
 
 type watching struct {

@@ -9,8 +9,8 @@ import (
 
 // World is a scenario that has been set up for one run. It does not change during the run.
 type World struct {
-	// unnamedParents holds the listed platforms that their children can see from the start.
-	unnamedParents []parents
+	// listings holds the listed platforms that their children or sensors can see from the start.
+	listings []listing
 	geometry
 
 	// These hold what handles stand for.

@@ -44,11 +44,39 @@ func TestASensorThatIsReadOnlyAtTheStartIsRefused(t *testing.T) {
 		return caseOf(t, guardScenario, "", settings, "rules: ["+rules+"]", "1 km")
 	}
 	const count = `do: "observe(near, eye.count)"}`
-	withRules("", "{on: start, "+count).Refused(`add "after: 200ms"`)
+	withRules("", "{on: start, do: spawn(boat)}, {on: start, "+count).Refused(`add "after: 200ms"`)
 	withRules("", "{on: start, after: 200ms, "+count).Run().Expect("near.mean", 1, 0)
 	withRules(", every: 5 s", "{on: start, "+count).Refused(`"on: eye.scanned, once: true"`)
 	withRules(", every: 5 s", "{on: eye.scanned, once: true, "+count).Run().Expect("near.mean", 1, 0)
 	withRules("", "{on: start, "+count+", {on: eye.found, "+count).Run().Expect("near.count", 2, 0)
+}
+
+func TestListedPlatformsCountBeforeTheFirstLook(t *testing.T) {
+	const scenario = `
+end: 1 s
+%s
+templates:
+  guard:
+    parts: {eye: {is: sensor, range: 2 km, sees: [boat]}, log: {is: tracker}}
+    rules:
+      - {when: log.count == 0, do: count(alone)}
+      - {on: eye.found, do: count(found)}
+      - on: start
+        do: |
+          observe(early, eye.count); observe(early, len(eye.contacts)); observe(early, log.count)
+          if eye.count > 0: observe(way, log.nearest.distance - distance(eye.nearest.id))
+      - {at: 1 s - 1 ms, do: "observe(late, eye.count)"}
+  boat: {}
+platforms: [{template: guard, count: 20, in: everywhere}, {template: boat, count: 300, in: everywhere}]
+`
+	for _, space := range []string{"space: {kind: plane, size: [9 km, 9 km]}", "space: {kind: torus, size: [9 km, 9 km]}",
+		"space: {kind: earth, west: 0 deg, east: 0.1 deg, south: 50 deg, north: 50.1 deg}"} {
+		r := caseOf(t, scenario, space).Run(3)
+		r.Expect("alone", 0, 0)
+		r.Expect("early.mean", r.Number("late.mean"), 1e-9)
+		r.Expect("found", 20*r.Number("late.mean"), 1e-9)
+		r.Expect("way.max", 0, 1e-6)
+	}
 }
 
 func TestAChildSeesItsParentFromTheStart(t *testing.T) {

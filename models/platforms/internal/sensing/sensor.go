@@ -271,7 +271,7 @@ func (s *sensor) declareNames() {
 	platform.Attribute(s.slot, "direction", "deg", "the direction of the sector's centre",
 		func(p *platform.Platform) float64 { return s.state.Of(p).Direction })
 	platform.Attribute(s.slot, "count", "", "the number of contacts",
-		s.countHeld)
+		s.count)
 	const contactsDoc = "its contacts, as last detected or, without scans, in their current state"
 	const nearestDoc = "the nearest contact; if there is none, its id is nobody, its distance is inf, and the rest is unknown"
 	if s.hasEquation() {
@@ -285,14 +285,12 @@ func (s *sensor) declareNames() {
 	if s.Follows() {
 		s.contacts.Follows(nil)
 		s.nearest.Follows(func(p *platform.Platform) sim.Time {
-			return p.NextNearer(s.state.Of(p).motions, func() sim.EntityID { return s.closest(p).ID })
+			return p.NextNearer(s.motions(p), func() sim.EntityID { return s.closest(p).ID })
 		})
 	}
 	platform.Function(s.slot, "holds", "", "whether a platform is one of its contacts",
-		func(p *platform.Platform, a builtin.Whom) bool {
-			_, held := s.state.Of(p).find(a.ID)
-			return held
-		})
+		func(p *platform.Platform, a builtin.Whom) bool { return s.holds(p, a.ID) })
+	s.slot.Later(func() { s.expectIfRead(s.slot, "count", "contacts", "nearest", "holds") })
 	platform.Command(s.slot, "point", "points the centre of the sector in a direction", func(p *platform.Platform, a direction) {
 		s.state.Of(p).Direction = a.Direction
 		s.refresh(p)

@@ -86,6 +86,9 @@ func (s *sensor) countHeld(p *platform.Platform) int {
 }
 
 func (s *sensor) countLast(p *platform.Platform) int {
+	if expected, isEarly := s.expected(p); isEarly {
+		return len(expected)
+	}
 	last := s.state.Of(p).Last
 	if !s.mayHaveGaps(len(last)) {
 		return len(last)
@@ -163,7 +166,10 @@ func (s *sensor) list(p *platform.Platform) []platform.Contact {
 	if s.watch == nil { // the two types differ only in their methods
 		return unsafe.Slice((*platform.Contact)(unsafe.SliceData(last)), len(last))
 	}
-	list := make([]platform.Contact, 0, s.countLast(p))
+	if expected, isEarly := s.expected(p); isEarly {
+		last = expected
+	}
+	list := make([]platform.Contact, 0, len(last))
 	for i := range last {
 		if !last[i].IsGapInState() {
 			list = append(list, s.current(p, &last[i]))
@@ -174,6 +180,9 @@ func (s *sensor) list(p *platform.Platform) []platform.Contact {
 
 // closest returns the nearest contact.
 func (s *sensor) closest(p *platform.Platform) platform.Contact {
+	if expected, isEarly := s.expected(p); isEarly {
+		return s.closestOf(p, expected)
+	}
 	state := s.state.Of(p)
 	if len(state.Last) < gaplist.Long {
 		return s.closestOf(p, state.Last)

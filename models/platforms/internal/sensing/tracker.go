@@ -51,7 +51,9 @@ type tracker struct {
 	confirmed, updated, dropped platform.Signal[track]
 	expiry                      sim.Event[sim.None]
 	nearest                     *platform.Member
-	timeout                     *trackTimeout
+	// exact holds the built-in sensors that follow their contacts.
+	exact   []*sensor
+	timeout *trackTimeout
 }
 
 func TrackerPart() platform.Part {
@@ -119,6 +121,10 @@ func (t *tracker) listenTo(s platform.Sensor, bit uint32) {
 		s.Detected().Listen(t.slot, func(p *platform.Platform, c *platform.Contact) { t.hit(p, c, 0, (*track).describe) })
 		return
 	}
+	if exact, builtIn := s.(*sensor); builtIn {
+		t.exact = append(t.exact, exact)
+		t.slot.Later(func() { exact.expectIfRead(t.slot, "count", "tracks", "nearest", "holds", "track") })
+	}
 	s.Detected().Listen(t.slot, func(p *platform.Platform, c *platform.Contact) { t.hit(p, c, bit, (*track).describe) })
 	s.Lost().Listen(t.slot, func(p *platform.Platform, c *platform.Contact) {
 		state := t.state.Of(p)
@@ -145,7 +151,7 @@ func (k *track) describe(c *platform.Contact) {
 
 func (t *tracker) declareNames() {
 	confirmed := func(p *platform.Platform, id sim.EntityID) *keptTrack {
-		state := t.state.Of(p)
+		state := t.shown(p)
 		if at, known := state.find(id); known && state.Tracks[at].Confirmed {
 			return &state.Tracks[at]
 		}
@@ -153,7 +159,7 @@ func (t *tracker) declareNames() {
 	}
 	platform.Attribute(t.slot, "count", "", "the number of tracks", t.count)
 	platform.Attribute(t.slot, "tracks", "", "its tracks", func(p *platform.Platform) (list []track) {
-		for k := range t.state.Of(p).confirmed {
+		for k := range t.shown(p).confirmed {
 			list = append(list, t.predicted(p, k))
 		}
 		return list
@@ -161,7 +167,7 @@ func (t *tracker) declareNames() {
 	t.nearest = platform.Attribute(t.slot, "nearest", "",
 		"the nearest track; if there is none, its id is nobody, its distance is inf, and the rest is unknown", t.closest)
 	t.nearest.Follows(func(p *platform.Platform) sim.Time {
-		return p.NextNearer(t.state.Of(p).motions, func() sim.EntityID { return t.closest(p).ID })
+		return p.NextNearer(t.shown(p).motions, func() sim.EntityID { return t.closest(p).ID })
 	})
 	platform.Function(t.slot, "holds", "", "whether it has a track of a platform",
 		func(p *platform.Platform, a builtin.Whom) bool {

@@ -96,6 +96,9 @@ func countConfirmed(tracks []keptTrack) (n int) {
 
 // count returns the number of confirmed tracks.
 func (t *tracker) count(p *platform.Platform) int {
+	if state := t.expected(p); state != nil {
+		return len(state.Tracks)
+	}
 	if index := t.index(p); index != nil {
 		return index.confirmed
 	}
@@ -104,6 +107,9 @@ func (t *tracker) count(p *platform.Platform) int {
 
 // nearTracks yields confirmed tracks by ID, and among them all that are the nearest.
 func (t *tracker) nearTracks(p *platform.Platform) iter.Seq[*keptTrack] {
+	if state := t.expected(p); state != nil {
+		return state.confirmed
+	}
 	return func(yield func(*keptTrack) bool) {
 		state := t.state.Of(p)
 		var ids []sim.EntityID
