@@ -69,7 +69,7 @@ templates:
   boat: {}
 platforms: [{template: guard, count: 20, in: everywhere}, {template: boat, count: 300, in: everywhere}]
 `
-	for _, space := range []string{"space: {kind: plane, size: [9 km, 9 km]}", "space: {kind: torus, size: [9 km, 9 km]}",
+	for _, space := range []string{"space: {kind: plane, max: [9 km, 9 km]}", "space: {kind: torus, size: [9 km, 9 km]}",
 		"space: {kind: earth, west: 0 deg, east: 0.1 deg, south: 50 deg, north: 50.1 deg}"} {
 		r := caseOf(t, scenario, space).Run(3)
 		r.Expect("alone", 0, 0)
