@@ -208,7 +208,7 @@ func (s *sighted) addDerived() {
 	})
 	add("course", "its course", func(record *script.Expr, _ script.Scope) *script.Expr {
 		w.compiler.currentRule.noteMotionOf(s.layout)
-		e := s.derived(record, "deg", func(_ *Platform, c *Contact) float64 { return w.Course(c.Motion, c.Time) })
+		e := s.derived(record, "deg", (*Platform).courseOf)
 		if record.Keeps != nil {
 			s.followCourse(record, e, func(f *script.Frame) bool { return s.isUpToDate(record, f) })
 		}

@@ -164,7 +164,7 @@ func (s *scope) bearing(c *script.Call) *script.Expr {
 		if isUnknown(a) || isUnknown(b) {
 			return math.NaN()
 		}
-		return w.Bearing(a, b)
+		return roundedToNorth(w.Bearing(a, b))
 	}}
 	if from.Path != nil || to.Path != nil {
 		e.Forecast = w.forecastOfPair(e, script.PathOf(from), script.PathOf(to),

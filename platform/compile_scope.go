@@ -363,7 +363,7 @@ func ownAttributes() []attribute {
 		})},
 		{"course", "its direction, clockwise from north", func(c *compiler) *script.Expr {
 			e := number("deg", func(p *Platform) float64 {
-				return p.world.Course(p.core.Motion, p.Now())
+				return roundedToNorth(p.world.Course(p.core.Motion, p.Now()))
 			})(c)
 			if c.world.earth {
 				e.Drifts = true

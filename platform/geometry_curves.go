@@ -194,8 +194,18 @@ func (p pair) bearing(at measure) script.Curve {
 // plainBearing returns the curve of geometry.Bearing.
 func (p pair) plainBearing() script.Curve {
 	return p.bearing(func(t sim.Time) float64 {
-		return p.Bearing(p.space.Position(p.own, t), p.space.Position(p.other, t))
+		return roundedToNorth(p.Bearing(p.space.Position(p.own, t), p.space.Position(p.other, t)))
 	})
+}
+
+// roundedToNorth returns a direction for scripts. Otherwise the rounding of two positions would decide
+// whether due north is 0 or 360 degrees.
+func roundedToNorth(direction float64) float64 {
+	const rounding = 1e-7
+	if direction < rounding || direction > 360-rounding {
+		return 0
+	}
+	return direction
 }
 
 // onCompass bounds an angle that wraps around from low + 360 to low.
@@ -250,7 +260,8 @@ func (g *geometry) strayOnEarth(m sim.Motion, from, to sim.Time) float64 {
 // courseCurve returns the curve of Course on the earth, for a motion that neither starts nor stops.
 func (g *geometry) courseCurve(m sim.Motion) script.Curve {
 	return func(from, to sim.Time) script.Interval {
-		return onCompass(g.Course(m, from), g.Course(m, to), g.strayOnEarth(m, from, to), 0)
+		first, last := roundedToNorth(g.Course(m, from)), roundedToNorth(g.Course(m, to))
+		return onCompass(first, last, g.strayOnEarth(m, from, to), 0)
 	}
 }
 

@@ -102,6 +102,22 @@ platforms: [{template: ship, at: {lat: %s, lon: 179 deg}}]
 	}
 }
 
+func TestDueNorthIsZeroAtAnyLongitude(t *testing.T) {
+	r := caseOf(t, `
+end: 1 min
+space: {kind: earth}
+templates:
+  ship:
+    vars: {goal: "ahead(position, 0 deg, 300 m)"}
+    parts: {move: {is: mover, speed: 1 m/s}}
+    rules:
+      - {on: start, do: move.go(goal)}
+      - {when: course > 1 deg or bearing(goal) > 1 deg, do: count(astray)}
+platforms: [{template: ship, count: 50, at: "point(uniform(-70 deg, 70 deg), uniform(-180 deg, 180 deg))"}]
+`).Run()
+	r.Expect("astray", 0, 0)
+}
+
 func TestAllFieldsOfAMissingContactAreUnknown(t *testing.T) {
 	const scenario = `
 end: 1 min
