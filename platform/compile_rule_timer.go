@@ -62,7 +62,7 @@ func (r *rule) compileAt(t *template, node scenario.Node) {
 		r.at = script.Constant(secondsType(), at.Seconds())
 	} else {
 		r.at = t.duration(node, t.scope(), `min:"0 s"`)
-		c.refuseComputedTimeOfDay(node, text)
+		t.refuseTimesOfDay(node, text)
 	}
 	if end := c.builder.PeekEnd(); r.at.Const && sim.Time(sim.FromSeconds(r.at.Number(nil))) >= end {
 		node.Warn(warning.AfterEnd, "change this time, or the scenario's end",
@@ -82,19 +82,31 @@ func (r *rule) compileAt(t *template, node scenario.Node) {
 	}
 }
 
-var paramInText = regexp.MustCompile(`\bparams\.(\w+)`)
+var nameInText = regexp.MustCompile(`\b(params\.)?(\w+)`)
 
-// refuseComputedTimeOfDay refuses a formula for a point in time that uses a param such as 14:00,
-// since that is a duration in a formula.
-func (c *compiler) refuseComputedTimeOfDay(node scenario.Node, formula string) {
-	for _, g := range paramInText.FindAllStringSubmatch(formula, -1) {
-		value := c.doc.Section("params").Get(g[1])
-		if !value.IsText() || c.wallClock().StartOfDay() == 0 {
+// refuseTimesOfDay refuses a formula for a point in time if it uses a param or a variable that is
+// written like 14:00, since that is a duration in a formula.
+func (t *template) refuseTimesOfDay(node scenario.Node, formula string) {
+	c := t.compiler
+	if c.wallClock().StartOfDay() == 0 {
+		return
+	}
+	variables := map[string]scenario.Node{}
+	for _, e := range t.merged("vars") {
+		variables[e.Key] = c.source.resolved(e.Value)
+	}
+	for _, g := range nameInText.FindAllStringSubmatch(formula, -1) {
+		value, isParam := variables[g[2]], g[1] != ""
+		if isParam {
+			value = c.doc.Section("params").Get(g[2])
+		}
+		if !value.IsText() {
 			continue
 		}
-		if d, half, isTimeOfDay := quantity.ReadClock(value.Text()); isTimeOfDay && !half {
+		// A param with am or pm has become the time since the start.
+		if d, half, isTimeOfDay := quantity.ReadClock(value.Text()); isTimeOfDay && !(half && isParam) {
 			node.Warn(warning.Refused,
-				fmt.Sprintf("give the param am or pm for a time of day, or write it as %q", d.String()),
+				fmt.Sprintf(`for a time of day, use "when: time_of_day >= %s"; otherwise write %q`, formula, d.String()),
 				"%s is written as a time of day, but a formula counts it from the start", g[0])
 		}
 	}

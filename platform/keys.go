@@ -104,7 +104,7 @@ func templateKeys() []key {
 func ruleKeys() []key {
 	return []key{
 		{"on", "one or more events that trigger it, such as start, PART.EVENT or outside.MESSAGE; the event's record is \"it\"", oneOrMore()},
-		{"at", "the time since the start of the run, the time of day with am or pm, or the date that triggers it; with every, the first time", single()},
+		{"at", "the time since the start of the run, the time of day or the date that triggers it; with every, the first time", single()},
 		{"every", "the time between triggers, recomputed each time; the rule knows the time since its last turn as elapsed", single()},
 		{"stretch", "with every: the largest factor, from 1 to 1000, by which a paced run that is behind may lengthen the period", single()},
 		{"rate", "how often it is triggered at random, such as 4/h or demand(now); exact even while the rate changes", single()},

@@ -443,7 +443,7 @@ func (t *tableReader) parseCell(c *column, row []cell) (_ reflect.Value, at cell
 func (t *tableReader) cellProblem(c *column, row []cell, f *fault) {
 	at := row[max(c.at, 0)]
 	if t.problemCount < maxTableProblems && t.sheetFault(c, c.in(row)) == nil {
-		if c.order == "" {
+		if c.order == "" && t.calendar.dateDoubt(at.Text) == nil {
 			f = c.withNumberHelp(at.Text, f)
 		}
 		switch merged := t.mergedHeaderHelp(row); {

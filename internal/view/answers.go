@@ -24,6 +24,8 @@ type About struct {
 	End   Moment `json:"end"`
 	// Start is the date at time 0 as in RFC 3339, with the scenario's offset from UTC, if it has one.
 	Start string `json:"start,omitempty"`
+	// ClockChanges lists the changes of the clocks during the run.
+	ClockChanges []ClockChange `json:"clock_changes,omitempty"`
 	// Iterations is the number of iterations, or 0 if the run has none. Period is the length in
 	// seconds of each iteration but the last.
 	Iterations int     `json:"iterations,omitempty"`
@@ -55,6 +57,13 @@ type About struct {
 	Recording bool `json:"recording,omitempty"`
 	// Named are the attributes whose values are categories.
 	Named []sim.NamedAttribute `json:"named"`
+}
+
+// ClockChange says that from the time At on, the clocks are ahead by Shift of what they would show
+// with the offset of the start. Both are in seconds.
+type ClockChange struct {
+	At    float64 `json:"at_s"`
+	Shift float64 `json:"shift_s"`
 }
 
 // terrain is the answer to "terrain": the altitudes of the ground in metres, at up to 512 by 512

@@ -62,6 +62,7 @@ func describe(source *Source) (*description, error) {
 		Figures: len(p.DrawnFigures()), Named: list(p.NamedAttributes()), Recording: source.recording != nil,
 		Base: len(p.BaseMap().Figures), Credit: strings.Join(p.BaseMap().Credits, " · "),
 	}
+	d.about.ClockChanges = clockChanges(p)
 	if all := p.Iterations(); len(all) > 0 {
 		d.about.Iterations = all[0].Count
 		d.about.Period = all[0].Period.Seconds()
@@ -157,6 +158,15 @@ func (d *description) brief(b node.Brief) Brief {
 	}
 	kind := d.prog.Kinds[b.Kind].Name
 	return Brief{b.ID, kind, node.Name(kind, b.ID, b.Label), b.Label, Point{b.Position.X, b.Position.Y, b.Position.Z}}
+}
+
+func clockChanges(p *sim.Program) (changes []ClockChange) {
+	start, _ := wallclock.ParseStart(p.Start, p.Offsets) // Without a start, there are none.
+	clock := wallclock.At(start)
+	for t := clock.SpanAt(0).Until; t != sim.Never; t = clock.SpanAt(t).Until {
+		changes = append(changes, ClockChange{At: t.Seconds(), Shift: clock.SpanAt(t).Shift.Seconds()})
+	}
+	return changes
 }
 
 var clockSyntax = regexp.MustCompile(`^(?:(\d+)\s*d\s*)?(\d+):([0-5]\d)(?::([0-5]\d(?:\.\d+)?))?$`)

@@ -11,6 +11,7 @@ export interface About {
   seed: string;
   end: Moment;
   start?: string;
+  clock_changes?: { at_s: number; shift_s: number }[];
   iterations?: number;
   period_s?: number;
   lookahead: Moment;

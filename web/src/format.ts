@@ -33,6 +33,13 @@ export function formatDate(start: string, seconds: number, length: number, decim
   return `${new Date(Date.parse(start.slice(0, 10)) + 1000 * day * Number(days)).toISOString().slice(0, 10)} ${clock}`;
 }
 
+/** formatOffset writes the offset from UTC of About's start, after the clocks have been put forward by shift seconds. */
+export function formatOffset(start: string, shift: number): string {
+  const [, sign = "+", clock = "0:00"] = start.match(/([-+])(\d\d:\d\d)$/) ?? [];
+  const offset = Number(`${sign}1`) * secondOfDay(clock) + shift;
+  return offset === 0 ? "UTC" : `UTC${offset < 0 ? "-" : "+"}${formatTime(Math.abs(offset), day).slice(0, 5)}`;
+}
+
 const durationUnits: [string, number][] = [["d", day], ["h", hour], ["min", minute], ["s", 1], ["ms", 1e-3], ["µs", 1e-6], ["ns", 1e-9]];
 
 export function formatDuration(seconds: number): string {

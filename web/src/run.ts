@@ -94,12 +94,17 @@ export class Run {
     return this.about.start && !this.iterations ? secondOfDay(this.about.start) : 0;
   }
 
+  /** shift is how far the clocks have been put forward between the start and a time, in seconds. */
+  shift(seconds: number): number {
+    return this.about.clock_changes?.findLast((change) => change.at_s <= seconds)?.shift_s ?? 0;
+  }
+
   /** time writes seconds as suits the run: by the calendar if it has a start, and then with the date if it passes a midnight. */
   time(seconds: number, decimals?: number, dated = this.origin + this.length >= day): string {
     const { start } = this.about;
     if (this.iterations) return this.iterations.format(seconds, decimals);
     if (!start) return formatTime(seconds, this.length, decimals);
-    return formatDate(start, seconds, this.length, decimals).slice(dated ? 0 : "2025-03-03 ".length);
+    return formatDate(start, seconds + this.shift(seconds), this.length, decimals).slice(dated ? 0 : "2025-03-03 ".length);
   }
 
   /** tick is time without what an axis can do without: zeros, and in a run of up to a day all dates but that of midnight. */
@@ -117,7 +122,8 @@ export class Run {
     }
     if (!this.about.start || !/^([01]?\d|2[0-3]):\d\d(:[\d.]+)?$/.test(text)) return text;
     const { origin, state, length } = this;
-    const today = Math.floor((origin + state.now.s) / day) * day + secondOfDay(text) - origin;
+    const midnight = origin + this.shift(state.now.s);
+    const today = Math.floor((midnight + state.now.s) / day) * day + secondOfDay(text) - midnight;
     const seconds = [today, today + day, today - day].find((t) => t >= 0 && t <= length) ?? state.now.s;
     return `${this.time(seconds, 9, true).split(" ")[0]} ${text}`;
   }

@@ -1,4 +1,4 @@
-import { formatDuration, formatNumber, parseSeconds } from "../format";
+import { formatDuration, formatNumber, formatOffset, parseSeconds } from "../format";
 import { Entry, Presets } from "../parts/controls";
 import { Icon, IconButton } from "../parts/Icon";
 import type { Run } from "../run";
@@ -7,7 +7,7 @@ import { paces, roundDuration, steps } from "./presets";
 /** Transport has the clock and what moves it. */
 export function Transport({ run }: { run: Run }) {
   const { state } = run;
-  const zone = run.about.start?.match(/Z$|[-+]\d\d:\d\d$/)?.[0];
+  const zone = run.about.start && formatOffset(run.about.start, run.shift(state.now.s));
   const play = !run.still ? "Pause" : state.phase === "ended" ? "Replay" : "Play";
   return (
     <div class="transport">
@@ -18,7 +18,7 @@ export function Transport({ run }: { run: Run }) {
       </div>
       <div class="clock grow">
         <b role="timer" title={`${state.now.text} since the start`}>{run.time(state.now.s, run.still ? 3 : 0, true)}</b>
-        {zone && <span class="muted zone">UTC{zone.replace("Z", "")}</span>}
+        {zone && <span class="muted zone">{zone}</span>}
         <span class="muted" role="status" aria-label="Phase">{status(run)}</span>
       </div>
       <StepChoice run={run} />
