@@ -73,7 +73,9 @@ type sensor struct {
 	watch   *platform.Watch
 	// A sensor with the setting stretch has turns, and any other that scans has the event scan.
 	turns *platform.Periodic
-	scan  sim.Event[sim.None]
+	// period reads the setting every.
+	period *platform.Standby
+	scan   sim.Event[sim.None]
 	// onPeriod holds the functions that each scan tells the time until the next one.
 	onPeriod []func(*platform.Platform, sim.Duration)
 	// mayReadContacts is set if the probability may read the contacts in the middle of a scan.

@@ -38,6 +38,7 @@ func (s *sensor) installScans() {
 			func(p *platform.Platform, _ sim.None) { s.scanned(p, 1) })
 	}
 	s.slot.Later(func() { s.mayReadContacts = s.Probability.ReadsState() })
+	s.period = s.slot.Standby("every", s.Every, func(p *platform.Platform) { s.awaitScan(p) })
 	s.slot.OnStart(s.startScans)
 	s.slot.OnSwitch(func(p *platform.Platform, working bool) {
 		if s.startScans(p); !working {
@@ -54,25 +55,21 @@ func (s *sensor) startScans(p *platform.Platform) {
 	if (state.Scanning && !isPutOff) || !s.slot.Working(p) {
 		return
 	}
-	first := s.First
-	if !first.Given() {
-		first = s.Every
+	readFirst := s.period.Length
+	if s.First.Given() {
+		readFirst = s.First.Duration
 	}
 	state.Scanning = true
 	if s.turns != nil {
-		s.turns.Start(p, first.Duration(p))
+		s.turns.Start(p, readFirst(p))
 	} else {
-		s.scan.Schedule(p.Context(), first.Duration(p), sim.None{})
+		s.scan.Schedule(p.Context(), readFirst(p), sim.None{})
 	}
 }
 
-// scanned makes a scan that stands for a number of scans, which is 1 unless the run stretches.
-func (s *sensor) scanned(p *platform.Platform, scans int) {
-	state := s.state.Of(p)
-	if state.Scanning = s.slot.Working(p); !state.Scanning {
-		return
-	}
-	period := max(s.Every.Duration(p), 1)
+// awaitScan schedules the scan after one period, and returns that period.
+func (s *sensor) awaitScan(p *platform.Platform) sim.Duration {
+	period := max(s.period.Length(p), 1)
 	if s.turns != nil {
 		s.turns.Schedule(p, period)
 	} else {
@@ -81,6 +78,16 @@ func (s *sensor) scanned(p *platform.Platform, scans int) {
 	for _, tell := range s.onPeriod {
 		tell(p, period)
 	}
+	return period
+}
+
+// scanned makes a scan that stands for a number of scans, which is 1 unless the run stretches.
+func (s *sensor) scanned(p *platform.Platform, scans int) {
+	state := s.state.Of(p)
+	if state.Scanning = s.slot.Working(p); !state.Scanning {
+		return
+	}
+	period := s.awaitScan(p)
 	prefetch.Slice(state.Held)
 	reach := s.reachNow(p, state)
 	chancy := s.isChancy()
