@@ -58,6 +58,7 @@ func (t *template) compileProcess(node scenario.Node, isInList bool) {
 	c.currentRule = nil
 	if pr.script == nil {
 		pr.waits = nil
+		pr.calls = nil
 		return
 	}
 	isOneStep := len(pr.waits) == 0 || pr.waits[0].Text == strings.TrimSpace(node.Text())
@@ -81,7 +82,9 @@ func (pr *process) compileWait(t *template, call *script.Wait) *processWait {
 	w := &processWait{Wait: call, timed: -1, loops: t.compiler.scripts.Loops()}
 	pr.waits = append(pr.waits, w)
 	for i := range call.Args() {
+		pr.isCompilingWait = true
 		c := t.compileCause(call, i)
+		pr.isCompilingWait = false
 		switch {
 		case c.condition != nil:
 			w.conditions = append(w.conditions, i)
@@ -251,7 +254,6 @@ func (pr *process) listen(t *template) {
 	}
 	deferred := &t.compiler.deferred
 	deferred.later = append(deferred.later, func() { pr.addInbox(t, listeners) })
-	deferred.last = append(deferred.last, func() { pr.warnOfUnawaitedCommands(t) })
 }
 
 // watchConditions has the conditions of the current wait tested like that of a rule. The rule has no

@@ -13,16 +13,17 @@ import (
 
 // followed returns the action of the most recently compiled call of a command, which do gives.
 func (m *Member) followed(do func(*script.Frame)) func(*script.Frame) {
-	isCompiling := func(pr *process) bool { return pr.rule == m.slot.compiler.currentRule }
 	if m.endings == nil {
 		return do
 	}
-	pr := firstWith(m.slot.template.processes, isCompiling)
+	pr := m.slot.template.processOf(m.slot.compiler.currentRule)
 	if pr == nil {
 		return do
 	}
 	call := &commandCall{process: pr, member: m, use: len(m.uses) - 1, nextWait: len(pr.waits)}
 	call.loops = m.slot.compiler.scripts.Loops()
+	call.earliestWait = m.uses[call.use].at.EarliestWait() - 1
+	call.isInWait = pr.isCompilingWait
 	pr.calls = append(pr.calls, call)
 	return func(f *script.Frame) {
 		if call.replaces == nil && call.clears == nil {

@@ -17,8 +17,7 @@ func (pr *process) reviewCommands(t *template, w *processWait) {
 			continue
 		}
 		if c.ending.argument != "" && w.timed >= 0 {
-			w.ArgAt(i).Warn(warning.DoubtfulValue, "to limit only the time in the queue, give the command a patience",
-				"this command ends only after its %s, so the duration of this wait covers that too", c.ending.argument)
+			pr.reviewLimitOnHold(t, w, i)
 		}
 		isSamePart := func(earlier int) bool { return w.causes[earlier].slot == c.slot }
 		if c.ending.move != nil && slices.ContainsFunc(commands, isSamePart) {
@@ -32,6 +31,33 @@ func (pr *process) reviewCommands(t *template, w *processWait) {
 		return
 	}
 	t.compiler.deferred.last = append(t.compiler.deferred.last, func() { pr.refuseUnreadGrants(t, w) })
+}
+
+// reviewLimitOnHold is for a wait with a duration and a command that an argument prolongs. The
+// duration may be meant for the whole command, unless the command can never end in that time and no
+// script follows the rest of it.
+func (pr *process) reviewLimitOnHold(t *template, w *processWait, i int) {
+	c, at := w.causes[i], w.ArgAt(i)
+	command := c.command.Command.(*Member)
+	call := firstWith(pr.calls, func(call *commandCall) bool {
+		return call.member == command && call.isInWait && call.nextWait == w.Number
+	})
+	var shortest float64
+	if call != nil {
+		shortest = command.uses[call.use].Lowest(c.ending.argument)
+	}
+	_, limit := w.causes[w.timed].duration.Range()
+	t.compiler.deferred.last = append(t.compiler.deferred.last, func() {
+		isHeard := func(s *signal) bool { return s.scriptListeners(t) > 1 }
+		isOfPart := func(s *signal) bool { return slices.Contains(c.slot.signals, s) }
+		isFollowed := c.slot.isRead() || pr.awaitsEvent(isOfPart) || slices.ContainsFunc(c.ending.signals(), isHeard)
+		code := warning.DoubtfulValue
+		if shortest > limit && i == 0 && w.IsTested && !isFollowed {
+			code = warning.Refused
+		}
+		at.Warn(code, "to limit only the time in the queue, give the command a patience",
+			"this command ends only after its %s, so the duration of this wait covers that too", c.ending.argument)
+	})
 }
 
 // refuseUnreadGrants refuses an untested wait that can withdraw a request without a hold, if timed
@@ -126,30 +152,4 @@ func (s *signal) scriptListeners(t *template) (n int) {
 		}
 	}
 	return n
-}
-
-// warnOfUnawaitedCommands warns of a command that the process gives without wait, unless a script
-// follows the part in some other way.
-func (pr *process) warnOfUnawaitedCommands(t *template) {
-	for _, s := range t.slots {
-		for _, m := range s.members {
-			mustEnd := m.endings != nil && m.endings[0].move == nil // many moves need no wait
-			for _, use := range m.uses {
-				if mustEnd && use.rule == pr.rule && !use.isAwaited && !t.namesPart(s) {
-					use.at.Warn(warning.MissedChange, "write wait("+s.name+"."+m.name+"(...))",
-						"the process goes on at once, and nothing notices when this command has ended")
-				}
-			}
-		}
-	}
-}
-
-// namesPart reports whether a script of the template names an event or an attribute of a part.
-func (t *template) namesPart(s *Slot) bool {
-	isOwn := func(sig *signal) bool { return slices.Contains(s.signals, sig) }
-	if slices.ContainsFunc(t.processes, func(pr *process) bool { return pr.awaitsEvent(isOwn) }) {
-		return true
-	}
-	return slices.ContainsFunc(t.rules, func(r *rule) bool { return slices.ContainsFunc(r.triggers, isOwn) }) ||
-		slices.ContainsFunc(s.members, func(m *Member) bool { return m.args == nil && m.used })
 }

@@ -33,6 +33,13 @@ type process struct {
 	inbox            []*tray
 	// lookAgain is the signal that lookLater queues.
 	lookAgain []listener
+	// works holds the parts that can interrupt it. work is defined only if there is one.
+	works []*Work
+	work  State[workState]
+	// afterWait holds the checks of Unawaited.MustBeServed.
+	afterWait []func(*Platform, *processWait)
+	// isCompilingWait is set while the arguments of a wait are compiled.
+	isCompilingWait bool
 }
 
 type processState struct {
@@ -110,6 +117,7 @@ func (pr *process) begin(p *Platform, w *processWait) script.Outcome {
 		return script.Pending
 	}
 	p.withdrawUndecided(w)
+	pr.learnOfInterruptions(p, w)
 	p.signalsBeforeWait[pr.index] = int32(len(p.queue))
 	over, length := -1, sim.Forever
 	if w.withdraws { // a command that would be withdrawn at once must not take anything
@@ -137,6 +145,9 @@ func (pr *process) begin(p *Platform, w *processWait) script.Outcome {
 	w.keepLocals(p)
 	if w.events != nil && w.oldestKept(p) >= 0 {
 		pr.lookLater(p)
+	}
+	if pr.works != nil && pr.beginsPaused(p, w, length) {
+		return script.Pending
 	}
 	if at := p.Now().Add(length); at != sim.Never {
 		state.Timer = pr.timerOf(w).ScheduleAt(p.context, at, sim.None{})
@@ -197,6 +208,9 @@ func (pr *process) end(p *Platform, w *processWait, cause int, hasFailed bool) {
 
 // resume runs the process from a wait that has ended up to the next.
 func (pr *process) resume(p *Platform, w *processWait, outcome script.Outcome) {
+	for _, check := range pr.afterWait {
+		check(p, w)
+	}
 	pr.state.Of(p).Wait = 0
 	w.restoreLocals(p)
 	p.inProcess = true
@@ -271,7 +285,13 @@ func (w *processWait) restoreLocals(p *Platform) {
 
 // moveTimer moves the end of a wait's duration, if the process is at that wait.
 func (pr *process) moveTimer(p *Platform, w *processWait, to Retime) {
-	if state := pr.state.Of(p); pr.current(p) == w && state.Timer != (sim.Ref{}) {
+	state := pr.state.Of(p)
+	isRunning := state.Timer != (sim.Ref{})
+	switch {
+	case pr.current(p) != w:
+	case pr.works != nil && w.isDuration() && (isRunning || pr.work.Of(p).IsPaused):
+		pr.moveWork(p, to)
+	case isRunning:
 		Reschedule(p, pr.timerOf(w), &state.Timer, to(state.Timer.At))
 	}
 }

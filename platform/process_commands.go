@@ -60,6 +60,10 @@ type commandCall struct {
 	loops int
 	// nextWait is the index of the first wait that follows the call in the text.
 	nextWait int
+	// earliestWait is the lowest index of a wait that the process can come to after the call.
+	earliestWait int
+	// isInWait is set if the call is an argument of a wait.
+	isInWait bool
 	// isAwaited is set if a wait for the command's event follows the call in the text.
 	isAwaited bool
 	// opens holds the ownCommands that follow the call, and replaces all those of the part.

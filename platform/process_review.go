@@ -35,6 +35,9 @@ func (pr *process) details(p *Platform) sim.DetailGroup {
 	if state.Timer != (sim.Ref{}) {
 		group.Fields = append(group.Fields, sim.Field{Name: "until", Value: state.Timer.At.String()})
 	}
+	if pr.works != nil && pr.work.Of(p).IsPaused {
+		group.Fields = append(group.Fields, sim.Field{Name: "paused", Value: pr.work.Of(p).Left.String() + " left"})
+	}
 	group.Fields = append(group.Fields, pr.inboxDetails(p)...)
 	for _, l := range w.locals {
 		if !l.IsHidden {

@@ -211,26 +211,12 @@ func TestAFlagThatIsSetBackAtOnceIsRefused(t *testing.T) {
 	caseOf(t, school, "bell = true; wait(1 s); bell = false").Load()
 }
 
-func TestACommandWithoutItsWaitGetsAWarning(t *testing.T) {
-	for script, warns := range map[string]bool{
-		"turn.request(hold=1 s); remove()":                       true,
-		"wait(turn.request(hold=1 s)); turn.request(); remove()": true,
-		"turn.request(hold=1 s); wait(turn.granted)":             false,
-		"saw.work(1 s); wait(not saw.loaded)":                    false,
-		"wait(turn.request()); turn.release()":                   false,
-	} {
-		warnings := fmt.Sprint(workerWith(t, "", script).Load().Warnings)
-		if strings.Contains(warnings, "goes on at once") != warns {
-			t.Errorf("%s: the warnings are %s", script, warnings)
-		}
-	}
-}
-
 func TestATimeLimitOnAHoldGetsAWarning(t *testing.T) {
 	s := workerWith(t, "", "wait(turn.request(hold=5 s), 2 s)").Load()
 	if !strings.Contains(fmt.Sprint(s.Warnings), "give the command a patience") {
 		t.Errorf("the warnings are %v", s.Warnings)
 	}
+	workerWith(t, "", "if wait(turn.request(hold=5 s), 2 s): count(served)").Refused("give the command a patience")
 }
 
 func TestADeadlockOfProcessesNamesTheirLines(t *testing.T) {

@@ -146,16 +146,3 @@ func TestAnUntestedWaitThatMayLackItsGrantIsRefused(t *testing.T) {
 	workerWith(t, "", "if wait(turn.request(), 5 s): count(served)"+work).Load()
 	workerWith(t, "", "wait(turn.request(), 5 s); observe(x, 1 if turn.holds else 0)"+work).Load()
 }
-
-func TestWorkThatMayNoticeAnInterruptionGetsAWarning(t *testing.T) {
-	r := caseOf(t, `
-end: 9 h
-templates:
-  a:
-    parts: {w: resource, k: {is: ticket, for: w}, f: {is: failure, after: 3 h, repair: 1 h, parts: [w]}}
-    rules: [{every: 1 min, do: "gauge(in_use, 1 if k.holds else 0)"}]
-    process: wait(k.request()); wait(4 h); k.release()
-platforms: [{template: a}]
-`)
-	expectWarning(t, r.Load().Warnings, "the work would go on meanwhile")
-}

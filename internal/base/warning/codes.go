@@ -17,7 +17,6 @@ const (
 	DoubtfulValue     = "doubtful-value"
 	DoubtfulGeography = "doubtful-geography"
 	Unreachable       = "unreachable"
-	MissedChange      = "missed-change"
 	DoubtfulCounts    = "doubtful-counts"
 
 	WarmUp           = "warm-up"
@@ -83,7 +82,6 @@ func Kinds() []Kind {
 		{DoubtfulValue, biasing, "A value is valid, but implausible or at odds with another."},
 		{DoubtfulGeography, biasing, "A geographic file or its coordinates are read under an assumption."},
 		{Unreachable, biasing, "Part of a network is cut off, or some trips have no route."},
-		{MissedChange, biasing, "A script may overlook a message, the end of a command or an interruption."},
 		{DoubtfulCounts, biasing, "Traffic counts are ignored, or compared under an assumption."},
 
 		{WarmUp, biasing, "A result includes the warm-up, or covers another time than warm_up says."},
@@ -137,6 +135,7 @@ func retired() []Kind {
 		{Code: "imperfect-map", CanBias: harmless},
 		{Code: "incomplete-result", CanBias: biasing},
 		{Code: "labels-left-out", CanBias: harmless},
+		{Code: "missed-change", CanBias: biasing},
 		{Code: "overdrawn-field", CanBias: biasing},
 		{Code: "renamed-column", CanBias: harmless},
 		{Code: "shared-gauge", CanBias: biasing},

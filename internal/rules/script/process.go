@@ -17,7 +17,9 @@ import (
 type Process struct {
 	// Waits is in the order of the text. The number of a wait is one more than its index.
 	Waits []*Wait
-	run   statement
+	// Removes is set if the script calls remove().
+	Removes bool
+	run     statement
 }
 
 // Start runs the script from its beginning, up to a wait or its end.
@@ -41,6 +43,7 @@ type waiting struct {
 	// firstInLoops is the number of the first wait in the loops around the current statement, or 0
 	// outside loops.
 	firstInLoops int
+	removes      bool
 }
 
 // enterLoop returns the function to call once the loop is compiled.
@@ -59,11 +62,20 @@ func (c *Compiler) Process(s Source, scope Scope, compileWait func(*Wait) func(*
 	if u.faults > 0 {
 		return nil
 	}
-	return &Process{Waits: u.process.waits, run: run}
+	return &Process{Waits: u.process.waits, Removes: u.process.removes, run: run}
 }
 
 // IsInWhile reports whether the place is being compiled within a while loop.
 func (p Place) IsInWhile() bool { return p.unit.process != nil && p.unit.process.endlessLoops > 0 }
+
+// EarliestWait returns the lowest number of a wait that a process can come to after the place, which
+// is being compiled.
+func (p Place) EarliestWait() int {
+	if p.unit.process == nil { // in a function
+		return 1
+	}
+	return cmp.Or(p.unit.process.firstInLoops, p.unit.waitsSoFar()+1)
+}
 
 // endingAtRemove puts a return after each remove(), so that a platform that has left does no more.
 func (u *unit) endingAtRemove(stmts []syntax.Stmt) []syntax.Stmt {
@@ -74,6 +86,7 @@ func (u *unit) endingAtRemove(stmts []syntax.Stmt) []syntax.Stmt {
 		if alone, ok := s.(*syntax.ExprStmt); !ok || callOf("remove", alone.X) == nil {
 			continue
 		}
+		u.process.removes = true
 		if i+1 < len(stmts) {
 			u.start(stmts[i+1]).Report("put it before remove()", "this never runs, since remove() ends the process")
 			return stmts

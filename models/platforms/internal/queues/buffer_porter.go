@@ -127,6 +127,8 @@ type porter struct {
 	// counts is set if a script reads the attribute taken. Only then is the state taken defined.
 	counts bool
 	taken  platform.State[takenState]
+	// abandon is nil unless a process may leave with a command that no script follows.
+	abandon func(*platform.Platform)
 }
 
 func PorterPart() platform.Part {
@@ -203,7 +205,14 @@ func installPorter(slot *platform.Slot, set *porterSettings) {
 	platform.Attribute(slot, "item", "", "the item that it last got or put, if the buffer has the setting item",
 		func(p *platform.Platform) platform.Message { return o.state.Of(p).Item })
 	o.declareTaken()
-	builtin.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { o.cancel(p) })
+	attention := slot.Attention()
+	slot.Later(func() { o.findUnawaited(put, get, attention) })
+	builtin.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
+		if o.abandon != nil {
+			o.abandon(p)
+		}
+		o.cancel(p)
+	})
 }
 
 // declareChange lets a when rule that gives a put or a get run again once that has ended.

@@ -6,7 +6,6 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/spelling"
-	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -91,6 +90,8 @@ type ticket struct {
 	number    int64
 	// resources are the parts that For names.
 	resources []*resource
+	// work is nil unless a script may work on while the ticket does not hold the resource.
+	work *untimedWork
 	// check finds out whether a request has reached its resource.
 	check sim.Event[sim.None]
 	// gone and cancelled are reasons for which a request fails.
@@ -168,14 +169,15 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 		t.tellsEarlyEnds = request.AwaitedWith("hold")
 	})
 	request.OnUse(t.noteRequest)
-	slot.Later(t.refuseUnpausedWork)
 	slot.OnResults(t.reviewAbandonedLoans)
 	t.declareShortest()
 	slot.Later(func() { t.declareForks(request) })
 	platform.Command(slot, "release", "releases the resource, or stops waiting for it",
 		func(p *platform.Platform, _ sim.None) { t.release(p) })
 	t.declareAttributes()
-	builtin.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { t.release(p) })
+	attention := slot.Attention()
+	slot.Later(func() { t.findWork(request, attention) })
+	builtin.Removal(slot).Listen(slot, t.leave)
 }
 
 // noteRequest takes a call of request in a script.
@@ -226,31 +228,6 @@ func (t *ticket) checkDefaultOwner(u platform.Use) {
 	if len(t.resources) > 1 || !t.resources[0].slot.Single() {
 		u.Errorf("list one under platforms, or choose one of several, as in request(at=north)",
 			"the request does not specify an owner, and the resource %s has no unique owner", t.For)
-	}
-}
-
-// refuseUnpausedWork refuses work that would go on during an interruption as if nothing had happened.
-// It only warns if a script reads the ticket, which may be how the script notices, or if the
-// priorities of other requests are unknown.
-func (t *ticket) refuseUnpausedWork() {
-	if !t.untimed || t.signals[interrupted].Heard(t.slot.Template()) {
-		return
-	}
-	mayNotice := slices.ContainsFunc([]string{"holds", "waits"}, t.slot.Uses)
-	for _, r := range t.resources {
-		cause, setting, isSure := r.interruption(t.lastUntimed)
-		if cause == "" {
-			continue
-		}
-		help := "time the work with request(hold=...), which pauses; or handle the event " + t.slot.Name() +
-			".interrupted; or let the work go on, with \"" + setting + "\" for " + t.For
-		code := warning.Refused
-		if mayNotice || !isSure {
-			code = warning.MissedChange
-		}
-		t.slot.Setting("for").Warn(code, help,
-			"%s can interrupt a request that has no hold, %s, and the work would go on meanwhile", t.For, cause)
-		return
 	}
 }
 
@@ -333,6 +310,9 @@ func (t *ticket) receive(p *platform.Platform, a resourceAnswer) {
 		return // the request was released while the answer was on its way
 	}
 	t.cancelCheck(p)
+	if t.work != nil {
+		t.work.hear(p, a)
+	}
 	switch a.What {
 	case granted, resumed:
 		state.Number = a.News.Number
@@ -351,6 +331,9 @@ func (t *ticket) release(p *platform.Platform) {
 		return
 	}
 	t.cancelCheck(p)
+	if t.work != nil && t.work.pausing != nil {
+		t.work.pausing.End(p)
+	}
 	news := resourceNews{User: p.ID(), Owner: state.Owner, Amount: state.Loan.Amount}
 	if state.Number > 0 {
 		news.Number = state.Number

@@ -37,6 +37,8 @@ type tool struct {
 	interrupted        platform.Signal[toolStop]
 	byShift, byFailure platform.Text
 	busy               lineSeries
+	// unawaited is nil unless a process gives work that no script follows.
+	unawaited *platform.Unawaited
 }
 
 func ToolPart() platform.Part {
@@ -83,8 +85,10 @@ func installTool(slot *platform.Slot, set *toolSettings) {
 	platform.Attribute(slot, "loaded", "", "whether it has a piece that is not finished",
 		func(p *platform.Platform) bool { return t.state.Of(p).Loaded })
 	platform.Attribute(slot, "busy", "", "whether work is under way", t.isBusy)
-	builtin.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { t.cancel(p) })
+	builtin.Removal(slot).Listen(slot, t.leave)
+	attention := slot.Attention()
 	slot.Later(func() {
+		t.unawaited = attention.Unawaited(work, func(platform.Use) bool { return true })
 		t.busy = defineBusyTools(slot)
 		t.declareForks(work)
 		t.watchRestarts()
@@ -146,6 +150,14 @@ func (t *tool) interrupt(p *platform.Platform, manner string, reason platform.Te
 	}
 	t.stop(p)
 	t.interrupted.Raise(p, toolStop{reason})
+}
+
+// leave drops the piece of a platform that leaves the run.
+func (t *tool) leave(p *platform.Platform, _ *sim.None) {
+	if state := t.state.Of(p); state.Loaded && t.unawaited.IsLeft(p) && !(t.isBusy(p) && state.End.At == p.Now()) {
+		t.unawaited.FailAsLeft(p, "cancel")
+	}
+	t.cancel(p)
 }
 
 func (t *tool) cancel(p *platform.Platform) {
