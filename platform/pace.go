@@ -24,16 +24,16 @@ type pace struct {
 }
 
 const (
-	// A step to a forecast is hasty below hastyForecast, and one to another event below hastyStep.
+	// calmStep clears the haste. Each shorter step to a forecast adds 1, and so does a step to another
+	// event below hastyStep.
+	calmStep  = sim.Millisecond
+	hastyStep = 10 * sim.Nanosecond
+	maxHaste  = 250_000
+	// A step to a forecast below hastyForecast adds forecastHaste, so that such a run fails sooner.
 	hastyForecast = sim.Microsecond
-	hastyStep     = 10 * sim.Nanosecond
-	// calmStep clears the haste.
-	calmStep = sim.Millisecond
-	// maxHaste allows 10,000 hasty forecasts, or 250,000 other hasty steps.
-	maxHaste      = 250_000
 	forecastHaste = 25
-	// relief is what each step takes off the haste, unless it is hasty or leads to a forecast. So a
-	// fast timer may cause a few hasty forecasts in each period.
+	// relief is what each other step takes off the haste. So a fast timer may cause a few forecasts in
+	// each period.
 	relief = 8 * forecastHaste
 	// hopelessSteps is the number of steps up to the end of the run beyond which haste fails the run.
 	// A model of nanoseconds has an end that it can reach.
@@ -77,9 +77,7 @@ func (p *Platform) noteShortStep(s *pace, step sim.Duration) {
 	switch {
 	case p.isForecast && step < hastyForecast:
 		s.Haste += forecastHaste
-	case p.isForecast:
-		return
-	case step < hastyStep:
+	case p.isForecast || step < hastyStep:
 		s.Haste++
 	default:
 		s.Haste = max(s.Haste-relief, 0)
@@ -104,8 +102,8 @@ func (p *Platform) failOfHaste(step sim.Duration) {
 			"{when: x > 0.3, do: low = false}, or test it with every and if", turning, step, outlook)
 	}
 	if s := p.forecaster; s != nil {
-		p.Fail("%s: %s keeps having events, last after %v, %s: look for rules that answer each of its events "+
-			"with an ever smaller amount or distance, and give that a lower bound",
+		p.Fail("%s: %s keeps having events, last after %v, %s: look for a rule that undoes each of its "+
+			"events, or answers it with an ever smaller amount, and add a margin or a delay",
 			s.at.Where(), s, step, outlook)
 	}
 	p.Fail("%s: the conditions of %s keep turning, last after %v, %s: use two thresholds, or every and if",
@@ -120,5 +118,5 @@ func (p *Platform) turningConditions() string {
 			places = append(places, fmt.Sprintf("%s: the condition in %s", r.node.Where(), r.node.Path()))
 		}
 	}
-	return strings.Join(places, ", with ")
+	return strings.Join(places, " or ")
 }

@@ -34,6 +34,8 @@ func TestEventsThatHardlyAdvanceTheTimeFailTheRunAndNameTheirCause(t *testing.T)
 		{"border", `{parts: {move: {is: mover, speed: 1 m/s}}, rules: [
       {when: "distance(point(0 m, 1 km)) < 2 km", do: move.head(90 deg)},
       {when: "distance(point(0 m, 1 km)) >= 2 km", do: move.head(270 deg)}]}`, "keeps turning"},
+		{"shrinking legs", `{vars: {leg: 10 m}, parts: {move: {is: mover, speed: 1 m/s}}, rules: [{on: [start, move.arrived],
+      do: "leg /= 2; move.go(ahead(position, 0 deg, leg + 0.005 mm))"}]}`, "a.move keeps having events"},
 		{"shrinking period", `{vars: {gap: 1 s}, rules: [{every: gap, do: "gap = max(gap / 2, 1 ns)"}]}`, "keep coming 1ns apart"},
 		{"shrinking wait", `{process: "gap = 1 s\nwhile true:\n wait(gap + 1 ns); gap /= 2"}`, "keep coming 1ns apart"},
 	} {

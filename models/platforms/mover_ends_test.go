@@ -85,3 +85,12 @@ platforms: [{template: hound, at: a}, {template: hare, name: hare, at: b}]
 		}
 	}
 }
+
+func TestAMoverTurnsRightToAGoalRightBehindIt(t *testing.T) {
+	for course := 7; course < 360; course += 31 {
+		moverSpaces()[0].trip(t, fmt.Sprintf("speed: 10 m/s, turn_rate: 1 deg/s, start_course: %d deg", course),
+			moverStart(fmt.Sprintf("move.go(ahead(home, %d deg, 5 km))", course+180)),
+			moverAt("20 s", fmt.Sprintf("observe(turned, (course - %d deg) %% (360 deg))", course)),
+		).Run().Expect("turned.max", 20, 3)
+	}
+}

@@ -46,6 +46,9 @@ const (
 	chordShare = 0.9996827203920
 	// speedSteps is the number of legs from rest to the highest speed.
 	speedSteps = 20
+	// deadAstern is the angle within which a goal counts as right behind. The mover then turns to the
+	// right, and not to the side that rounding picks.
+	deadAstern = 1e-4
 	// sameSpeed is the share by which a speed may change at once. The speed that a climb allows is
 	// computed anew for each leg, and a leg for each error of rounding would never end.
 	sameSpeed = 1e-5
@@ -149,6 +152,9 @@ func (m *mover) along(
 	h.Turn = math.Remainder(course-h.Course, 360)
 	if math.IsNaN(h.Turn) || distance == 0 {
 		h.Turn = 0
+	}
+	if h.Turn < deadAstern-180 {
+		h.Turn += 360
 	}
 	straight = math.Abs(h.Turn) <= turnStep/2.0 || m.radius(1) == 0
 	if straight {

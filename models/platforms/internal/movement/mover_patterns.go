@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/rounding"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -136,7 +137,7 @@ func (m *mover) squareRings(spacing, radius float64) uint64 {
 	if m.Earth {
 		radius = min(radius, spatial.EarthRadius)
 	}
-	return uint64(min(math.Ceil(radius/spacing), mostRings))
+	return uint64(min(math.Ceil(rounding.Plain(radius/spacing)), mostRings))
 }
 
 // mostRings is the size of a square without a radius on an endless plane.
@@ -227,12 +228,13 @@ func (m *mover) laySweep(p *platform.Platform, t moverTask, directed bool) (move
 		return t, false
 	}
 	best, least := t, math.Inf(1)
+	const tie = 1e-6 // in metres; rounding must not choose between ends that are equally far
 	for i := range 4 {
 		t.Course = course + float64(i/2*180)
 		t.Reverse = i%2 == 1
 		t.Step = 0
 		start, _ := m.sweepWaypoint(&t)
-		if d := m.Space.Distance(p.Position(), start); d < least {
+		if d := m.Space.Distance(p.Position(), start); d < least-tie {
 			best, least = t, d
 		}
 	}
