@@ -4,6 +4,7 @@ import (
 	"math"
 	"reflect"
 
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
@@ -35,10 +36,18 @@ func (r *rule) compileRate(t *template) {
 		return
 	}
 	_, highest := rate.Range()
-	if !rate.Drifts {
+	r.when = script.ConstantBool(false)
+	isStepped := rate.Drifts && rate.Next != nil && math.IsInf(highest, 1)
+	switch {
+	case isStepped: // each step gets an event
+		rate.Await()
+		r.when = &script.Expr{Type: boolType(), Bool: r.when.Bool, Drifts: true, Next: rate.Next}
+		highest = 0
+	case !rate.Drifts:
 		highest = 0 // a rate that only events change is its own ceiling
-	} else if math.IsInf(highest, 1) {
-		node.Errorf("limit it, as in min(..., 20/h), or take it from a table",
+	case math.IsInf(highest, 1):
+		highest = 0
+		node.Warn(warning.Refused, "limit it, as in min(..., 20/h), or take it from a table",
 			"the rate changes between events, so its maximum value must be known")
 	}
 	rate = c.common.limited(`min:"0 Hz" max:"1e9 Hz"`, node, rate)
@@ -50,8 +59,7 @@ func (r *rule) compileRate(t *template) {
 			r.fire(p)
 		}
 	})
-	r.when = script.ConstantBool(false)
-	isFixed, ceiling := rate.Clocked && rate.Drifts, highest
+	isFixed, ceiling := rate.Clocked && rate.Drifts && !isStepped, highest
 	if rate.Const {
 		isFixed, ceiling = true, rate.Number(nil)
 	}

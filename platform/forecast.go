@@ -1,12 +1,15 @@
 package platform
 
 import (
+	"cmp"
 	"iter"
 	"math"
+	"slices"
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
 )
 
 // This file tells conditions what the motions of a platform and of others will do to a value.
@@ -48,36 +51,112 @@ func forecastOfPath(path script.Path, curve func(sim.Motion) script.Curve) scrip
 
 func isUnknown(position sim.Vec) bool { return math.IsNaN(position.X) }
 
+// afterNextReview returns the tick after an event that the platform will certainly have. No search
+// needs to look further.
+func (p *Platform) afterNextReview() sim.Time {
+	next := sim.Never
+	for _, w := range p.template.watches {
+		if review := w.state.Of(p).Review; review >= p.Now() {
+			next = min(next, review.Add(1))
+		}
+	}
+	return next
+}
+
+// rival is a motion that cannot be the nearest for some seconds.
+type rival struct {
+	motion  sim.Motion
+	seconds float64
+	place   int
+}
+
 // NextNearer returns the next time at which another of some motions may be the nearest to the
 // platform, as World.Range measures. nearest returns the key of the one that is nearest at
 // Platform.Now, which may be a later time. It is for Member.Follows.
 func (p *Platform) NextNearer[K comparable](motions iter.Seq2[K, sim.Motion], nearest func() K) sim.Time {
-	w, now, key := p.world, p.Now(), nearest()
-	var present pair
-	next := sim.Never
-	for k, m := range motions {
-		if k == key {
-			present, next = w.pairOf(p.core.Motion, m, now)
+	key := nearest()
+	others := func(yield func(sim.Motion) bool) {
+		for k, m := range motions {
+			if k != key && !yield(m) {
+				return
+			}
 		}
 	}
-	if present.geometry == nil {
-		return sim.Never
-	}
-	own := p.Position()
-	least := w.Range(own, w.space.Position(present.other, now))
-	curve, isSame := present.sensedDistance(), func(*script.Frame) bool { return nearest() == key }
 	for k, m := range motions {
 		if k == key {
-			continue
+			return p.nextOvertaking(m, others, func(*script.Frame) bool { return nearest() == key })
 		}
-		// Most are too far away to overtake it before next. On a slant, ground speeds are no bound.
-		closing := fp.Unfused(2*w.space.Speed(p.core.Motion)) + w.space.Speed(m) + w.space.Speed(present.other)
-		lead := w.Range(own, w.space.Position(m, now)) - least
-		if !w.slant && lead > fp.Unfused(closing*next.Sub(now).Seconds()) {
-			continue
+	}
+	return sim.Never
+}
+
+func (p *Platform) nextOvertaking(nearest sim.Motion, others iter.Seq[sim.Motion], isSame func(*script.Frame) bool) sim.Time {
+	w, now := p.world, p.Now()
+	present, next := w.pairOf(p.core.Motion, nearest, now)
+	next = min(next, p.afterNextReview())
+	rangeOf := func(m sim.Motion) float64 { return w.Range(p.Position(), w.space.Position(m, p.Now())) }
+	for r := range p.rivals(nearest, others) {
+		if r.seconds > next.Sub(now).Seconds() {
+			break
 		}
-		rival, until := w.pairOf(p.core.Motion, m, now)
-		next = script.NextPassing(&p.frame, curve, rival.sensedDistance(), min(next, until), isSame)
+		// This is much faster than isSame in a crowd, but the part may round in another way.
+		isBehind := func(*script.Frame) bool { return rangeOf(r.motion) >= rangeOf(nearest) }
+		if !isBehind(nil) {
+			isBehind = isSame
+		}
+		other, until := w.pairOf(p.core.Motion, r.motion, now)
+		next = script.NextPassing(&p.frame, present.sensedDistance(), other.sensedDistance(), min(next, until), isBehind)
 	}
 	return next
+}
+
+// rivals yields the others in the order in which their speeds could make them the nearest. It sorts
+// only a few at a time, since the caller needs few of a crowd.
+func (p *Platform) rivals(nearest sim.Motion, others iter.Seq[sim.Motion]) iter.Seq[rival] {
+	const batch = 32
+	w, now, own := p.world, p.Now(), p.Position()
+	least := w.Range(own, w.space.Position(nearest, now))
+	closing := fp.Unfused(2*w.fastest(p.core.Motion, now)) + w.fastest(nearest, now)
+	return func(yield func(rival) bool) {
+		// Each batch holds those after the last one, by their seconds and then by their places in others.
+		for last := (rival{seconds: -1}); ; {
+			var first []rival
+			place := 0
+			for m := range others {
+				place++
+				lead := max(w.Range(own, w.space.Position(m, now))-least, 0)
+				r := rival{m, lead / (closing + w.fastest(m, now)), place}
+				if !(last.compare(r) < 0) || (len(first) == batch && r.compare(first[batch-1]) > 0) {
+					continue
+				}
+				at, _ := slices.BinarySearchFunc(first, r, rival.compare)
+				first = slices.Insert(first[:min(len(first), batch-1)], at, r)
+			}
+			for _, last = range first {
+				if last.seconds == math.Inf(1) || !yield(last) {
+					return
+				}
+			}
+			if len(first) < batch {
+				return
+			}
+		}
+	}
+}
+
+// compare puts NaN first, which is that of two that rest side by side and never overtake each other.
+func (r rival) compare(other rival) int {
+	return cmp.Or(cmp.Compare(r.seconds, other.seconds), cmp.Compare(r.place, other.place))
+}
+
+// fastest bounds how fast a motion changes a Range from now on.
+func (g *geometry) fastest(m sim.Motion, now sim.Time) float64 {
+	switch {
+	case !m.Moving() || now >= m.Stop:
+		return 0
+	case g.slant: // the speed is that over the ground
+		highest := max(m.From.Z, g.space.Position(m, m.Stop).Z, 0)
+		return fp.Unfused(g.space.Speed(m)*(1+highest/spatial.EarthRadius)) + math.Abs(m.Vel.Z)
+	}
+	return g.space.Speed(m)
 }

@@ -224,10 +224,11 @@ func (m *Member) Steps(next func(p *Platform) sim.Time) *Member {
 func (m *Member) Follows(until func(p *Platform) sim.Time) *Member {
 	m.drifts = true
 	m.keeps = func(f *script.Frame) sim.Time {
+		p := platformOf(f)
 		if until == nil {
-			return sim.Never
+			return p.afterNextReview()
 		}
-		return until(platformOf(f))
+		return until(p)
 	}
 	return m
 }

@@ -379,6 +379,9 @@ func (s *Slot) limitOf(tag reflect.StructTag, t script.Type) (l limit, bounded b
 }
 
 func (l limit) problem(x float64, t script.Type) string {
+	if math.IsNaN(x) {
+		return "the value is unknown, as those of a missing contact are: first test it with known(...)"
+	}
 	return fmt.Sprintf("%s is out of range: expected %s", quantityText(x, t), l.text)
 }
 

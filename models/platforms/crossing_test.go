@@ -60,6 +60,28 @@ func TestARuleOnABearingFiresAtItsTime(t *testing.T) {
 	}
 }
 
+func TestTheStepsOfTheNearestContactReachFunctionsAndRates(t *testing.T) {
+	r := caseOf(t, `
+end: 2000 s
+functions:
+  weight(x): "if x > 1: return x\nreturn 0"
+templates:
+  ship:
+    parts: {move: {is: mover, speed: 1 m/s}, eye: {is: sensor, range: 90 km, sees: [buoy]}}
+    rules:
+      - {on: start, do: move.head(90 deg)}
+      - {when: weight(eye.nearest.strength) > 1, do: "observe(passed, now)"}
+  counter:
+    extends: ship
+    rules: [{rate: (eye.nearest.strength - 1) / s if eye.count > 0 else 0, do: count(calls)}]
+  buoy: {}
+  large: {extends: buoy, strength: 2}
+platforms: [{template: ship}, {template: counter}, {template: buoy, count: 99}, {template: large, at: [2 km, 0 km]}]
+`).Run()
+	r.Expect("passed.mean", 1000, 1e-6)
+	r.Expect("calls", 1000, 120)
+}
+
 func TestAFieldWhoseCourseIsNotKnownIsRefused(t *testing.T) {
 	caseOf(t, passing, "filter.nearest.position_error > 1 km").Refused(`"every" and "if"`)
 	caseOf(t, passing, "eye.nearest.bearing == 45 deg").Refused("rather than ==")

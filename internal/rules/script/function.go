@@ -120,6 +120,9 @@ func (u *unit) function(args []*Expr, stores []func(*Frame)) *Expr {
 			stmts[0] = &syntax.ReturnStmt{Return: syntax.Start(s), Result: s.X}
 		}
 	}
+	if len(stmts) != 1 || !isReturn(stmts[0]) {
+		u.holdSteps()
+	}
 	body := u.statements(stmts)
 	run := func(f *Frame) {
 		for _, store := range stores {
@@ -139,6 +142,23 @@ func (u *unit) function(args []*Expr, stores []func(*Frame)) *Expr {
 		return readOnly(u.results[0].value)
 	}
 	return u.result(run).From(append(args, u.body)...)
+}
+
+func isReturn(s syntax.Stmt) bool {
+	_, ok := s.(*syntax.ReturnStmt)
+	return ok
+}
+
+// holdSteps lets the body take the parameters that change in steps as steady. The result has the
+// steps of all arguments anyway.
+func (u *unit) holdSteps() {
+	for name, param := range u.params {
+		if param.Drifts && param.Next != nil {
+			held := *param
+			held.Drifts, held.Next, held.Forecast = false, nil, nil
+			u.params[name] = &held
+		}
+	}
 }
 
 // result compiles the value of a call. The argument run executes the function's body.
