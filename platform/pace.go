@@ -24,19 +24,19 @@ type pace struct {
 }
 
 const (
-	// calmStep clears the haste. Each shorter step to a forecast adds 1, and so does a step to another
-	// event below hastyStep.
+	// calmStep clears the haste. Each shorter step to a forecast adds 1, and so does a step to
+	// another event below hastyStep.
 	calmStep  = sim.Millisecond
 	hastyStep = 10 * sim.Nanosecond
 	maxHaste  = 250_000
 	// A step to a forecast below hastyForecast adds forecastHaste, so that such a run fails sooner.
 	hastyForecast = sim.Microsecond
 	forecastHaste = 25
-	// relief is what each other step takes off the haste. So a fast timer may cause a few forecasts in
-	// each period.
+	// relief is what each other step takes off the haste. So a fast timer may cause a few forecasts
+	// in each period.
 	relief = 8 * forecastHaste
-	// hopelessSteps is the number of steps up to the end of the run beyond which haste fails the run.
-	// A model of nanoseconds has an end that it can reach.
+	// hopelessSteps is the number of steps up to the end of the run beyond which haste fails the
+	// run. A model of nanoseconds has an end that it can reach.
 	hopelessSteps = 1e9
 )
 
@@ -55,7 +55,8 @@ func (p *Platform) noteForecast(s *Slot) {
 	p.forecaster = s
 }
 
-// passOnPace lets a child go on counting, since the events may be those of one platform after another.
+// passOnPace lets a child go on counting, since the events may be those of one platform after
+// another.
 func (p *Platform) passOnPace(t *template, child *core) {
 	*(*pace)(unsafe.Add(unsafe.Pointer(child), t.pace.offset)) = *p.template.pace.Of(p)
 }

@@ -143,7 +143,8 @@ func (s *Slot) refuseMissedChange(n Number) {
 
 // refuseRivalCommand refuses a setting whose changes would undo a command for the same value, where
 // the author cannot be taken to mean that: the setting changes by itself, or a script restores it
-// and so expects the command to last. A rota is exempt from the first, since each row begins a shift.
+// and so expects the command to last. A rota is exempt from the first, since each row begins a
+// shift.
 func (s *Slot) refuseRivalCommand(f reflect.StructField, n Number) {
 	command := firstWith(s.members, func(m *Member) bool { return m.name == f.Tag.Get("command") })
 	if command == nil || command.uses == nil {

@@ -15,10 +15,11 @@ import (
 	"github.com/simnode/simnode/simtest"
 )
 
-// The digests are those of release a9e026a, which has no indexes and walks through every list.
+// The digests are those of release a9e026a, which has no indexes and walks through every list, once
+// its movers end their legs exactly.
 func TestIndexesKeepTheDigestsOfFullWalksThroughMigrationAndUndo(t *testing.T) {
 	for name, want := range map[string]uint64{
-		"fleet": 0x91f1f63cc95c4b4d, "sensors": 0x23fc490382a696b7, "sky": 0xfeedb049269c20a0,
+		"fleet": 0xd45415194ca7f99c, "sensors": 0xf35d48bdda7bf059, "sky": 0xfeedb049269c20a0,
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := platformtest.Open(t, platforms.Model(), "testdata/crowds/"+name+".yaml")

@@ -7,6 +7,7 @@ import (
 	"github.com/simnode/simnode/internal/testing/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/sim"
 )
 
 func onePlatform(t *testing.T, end, template string) *platformtest.Case {
@@ -49,6 +50,16 @@ func TestEventsThatHardlyAdvanceTheTimeFailTheRunAndNameTheirCause(t *testing.T)
 				t.Errorf("one region gives %v, and three give %v", err, other)
 			}
 		})
+	}
+}
+
+func TestARunThatResumesInTheMidstOfHasteFailsAtTheSameEvent(t *testing.T) {
+	run := onePlatform(t, "10 h", `{parts: {tank: {is: store, capacity: 10 L, drain: 1 L/s}}, rules: [
+      {when: tank.level < 5 L, do: tank.set_drain(-1 L/s)}, {when: tank.level > 5 L, do: tank.set_drain(1 L/s)}]}`)
+	_, want := run.Try(node.Options{})
+	image := watchedUntil(t, run.Load().Program, sim.Time(5*sim.Second+2*sim.Microsecond))
+	if _, got := run.Try(node.Options{Restore: image.Restore()}); got == nil || want == nil || got.Error() != want.Error() {
+		t.Errorf("the whole run gives %v, and the resumed one %v", want, got)
 	}
 }
 

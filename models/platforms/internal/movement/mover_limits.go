@@ -46,8 +46,8 @@ const (
 	chordShare = 0.9996827203920
 	// speedSteps is the number of legs from rest to the highest speed.
 	speedSteps = 20
-	// deadAstern is the angle within which a goal counts as right behind. The mover then turns to the
-	// right, and not to the side that rounding picks.
+	// deadAstern is the angle within which a goal counts as right behind. The mover then turns to
+	// the right, and not to the side that rounding picks.
 	deadAstern = 1e-4
 	// sameSpeed is the share by which a speed may change at once. The speed that a climb allows is
 	// computed anew for each leg, and a leg for each error of rounding would never end.
