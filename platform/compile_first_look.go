@@ -16,6 +16,8 @@ type sighting struct {
 	sensor *Slot
 	// rule is nil outside rules and processes.
 	rule *rule
+	// posted is set in place of both where a script reads the posting of another platform.
+	posted *postedRead
 }
 
 // noteIfSighting is called for each member that a script names.
@@ -23,7 +25,7 @@ func (m *Member) noteIfSighting() {
 	s := m.slot
 	tellsContacts := slices.Contains([]string{"count", "contacts", "nearest", "holds"}, m.name)
 	if s.part.Role == SensorRole && tellsContacts {
-		s.template.sightings = append(s.template.sightings, sighting{s, s.compiler.currentRule})
+		s.template.sightings = append(s.template.sightings, sighting{sensor: s, rule: s.compiler.currentRule})
 	}
 }
 
@@ -35,6 +37,7 @@ func (t *template) watchOf(s *Slot) *Watch {
 // afterFirstLook returns a condition that is false while the sensors that it reads have found nothing
 // and may not have looked yet. Otherwise eye.count == 0 would be true at the start of every run.
 func (t *template) afterFirstLook(condition script.Reading, sightings []sighting) *script.Expr {
+	condition.Expr = t.followPostings(condition.Expr, sightings)
 	var watches []*Watch
 	for _, s := range sightings {
 		if w := t.watchOf(s.sensor); w != nil {

@@ -31,7 +31,8 @@ func (t *template) compileProcesses() {
 				node.Errorf("give some to other templates", "a template has at most %d processes", maxProcesses)
 				return
 			default:
-				t.compileProcess(node, len(scripts) > 1)
+				changes := t.compiler.scripts.Changes(func() { t.compileProcess(node, len(scripts) > 1) })
+				t.processes[len(t.processes)-1].changes = changes
 			}
 		}
 	}

@@ -132,6 +132,7 @@ func (r *rule) compileWhen(t *template) {
 		seen := len(t.sightings)
 		r.trigger = c.scripts.Read(func() *script.Expr { return c.scripts.Condition(source(in.at), in) })
 		r.when = t.afterFirstLook(r.trigger, t.sightings[seen:])
+		r.posted = postedReads(t.sightings[seen:])
 	}
 	if c.values.literal(in.at, boolType()) != nil || c.compileTrigger(test, compile) {
 		r.when = script.ConstantBool(false)
@@ -141,6 +142,7 @@ func (r *rule) compileWhen(t *template) {
 		r.fire = r.compileBody(t, t.scope(), test, r.name)
 	})
 	t.conditions = append(t.conditions, r)
+	c.deferred.last = append(c.deferred.last, func() { r.findRepetition(t) })
 }
 
 // compileOn compiles the rule once for each of its signals, since their records differ.
@@ -192,13 +194,14 @@ func (r *rule) compileBody(t *template, in *scope, test *script.Expr, name strin
 			}
 			return nil
 		})
-		act = r.repeating(t, act)
+		act = r.watched(t, act)
 		record := in.it
 		if in.periodic != nil {
 			record = r.definePeriodicTimer(t, slices.Concat(body.Names, r.test.Names))
 		}
 		if delay != nil {
-			act = r.delayed(t, name+"-after", delay, record, timed(r.label, act))
+			act = r.delayed(t, name+"-after", delay, record, timed(r.label, r.countingDelay(-1, act)))
+			act = r.countingDelay(1, act)
 		}
 	})
 	if r.once {

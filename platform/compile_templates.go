@@ -114,6 +114,9 @@ func (c *compiler) spawns(parent *template, of Template) {
 	if of != 0 {
 		t := c.world.templates[of-1]
 		t.spawned, t.parents = true, append(t.parents, parent)
+		if r := c.currentRule; r != nil {
+			r.spawns = append(r.spawns, t)
+		}
 	}
 }
 

@@ -38,7 +38,7 @@ func (f Formula[T]) Drifts() bool {
 // It is for Slot.Later.
 func (f Formula[T]) ReadsState() bool {
 	ins := f.number.inputs
-	return ins != nil && (ins.changedByEvents() != "" || ins.followsMotion())
+	return ins != nil && (ins.changedByEvents() != "" || ins.followsMotion() || f.number.readsOthers())
 }
 
 // Inputs returns a hash of what a formula that ReadsState reads. Unless the hash is complete, the
@@ -46,7 +46,7 @@ func (f Formula[T]) ReadsState() bool {
 func (f Formula[T]) Inputs(p *Platform) (hash uint64, complete bool) {
 	ins := f.number.inputs
 	escapes := func(in settingInput) bool { return in.changesAtEvents() && !in.isHashed() }
-	if ins.followsMotion() || slices.ContainsFunc(ins.list, escapes) {
+	if ins.followsMotion() || f.number.readsOthers() || slices.ContainsFunc(ins.list, escapes) {
 		return 0, false
 	}
 	complete = p.try(func(frame *script.Frame) { hash = ins.hash(frame) })

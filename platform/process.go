@@ -214,7 +214,11 @@ func (pr *process) resume(p *Platform, w *processWait, outcome script.Outcome) {
 	pr.state.Of(p).Wait = 0
 	w.restoreLocals(p)
 	p.inProcess = true
-	pr.script.Resume(&p.frame, w.Wait, outcome)
+	if pr.workOf == nil {
+		pr.script.Resume(&p.frame, w.Wait, outcome)
+	} else {
+		runAsWork(p, pr.workOf, func(p *Platform) { pr.script.Resume(&p.frame, w.Wait, outcome) })
+	}
 	p.withdrawUndecided(nil)
 	p.inProcess = false
 }

@@ -34,6 +34,14 @@ type rule struct {
 	changes []script.Change
 	// attributes holds those of parts that the key when reads.
 	attributes []*Member
+	// posted holds the postings that the key when reads.
+	posted []postedRead
+	// spawns holds the templates that the script spawns.
+	spawns []*template
+	// workOf holds the when rules whose work includes the script, and delayCounts their counts of
+	// the waits of after.
+	workOf      []*repetition
+	delayCounts []State[int32]
 	// repetition is nil unless the rule has the key when, and can leave its own condition true.
 	repetition *repetition
 	// await, unless nil, keeps the timer of a rate up to date when an event ends. The condition

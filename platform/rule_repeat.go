@@ -1,34 +1,68 @@
 package platform
 
 import (
+	"slices"
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/sim"
 )
 
-// A when rule runs again if its action has changed what its condition reads, and the condition is
-// still true. For that, the rule is rearmed: it forgets that its condition has been true, so that
-// the next test of the conditions finds it to have become true.
+// A when rule runs again if its action, or the work that the action has begun, has changed what its
+// condition reads, and the condition is still true. For that, the rule is rearmed: it forgets that its
+// condition has been true, so that the next test of the conditions finds it to have become true.
+//
+// The compiler finds the scripts that the work consists of (compile_rule_chain.go). The run compares
+// what the condition reads before and after each of them, so other changes do not count.
 
 // maxRepeats limits how often the rules of a platform run again in one event.
 const maxRepeats = 100_000
 
 // repetition holds what a rule needs in order to run again.
 type repetition struct {
-	// amounts give a fingerprint of each thing that the condition reads and the action can change.
+	rule     *rule
+	template *template
+	// amounts give a fingerprint of each thing that the condition reads and the work can change.
 	amounts []func(*script.Frame) uint64
-	// names lists those things, for the message about a rule that never ends.
+	// names lists those things, for messages.
 	names []string
-	// isAwaiting is set if the action gives a command with a LateChange.
-	isAwaiting bool
+
+	// state is defined only if the work can outlast the action.
+	state State[sequel]
+	// errands holds the tests whether the action's own commands with a LateChange are under way.
+	errands []func(*Platform) bool
+	// rest is the work in the rule's platform.
+	rest work
+	// doubt is empty unless a change cannot be told from others, and then says why.
+	doubt string
 }
 
-// lateChanges is the state of the rules whose commands are under way. Its fields have a bit for
-// each rule.
-type lateChanges struct {
-	// Awaiting is set until the command has ended, and Changed if the rule is then to run again
-	// because of what the rest of its action has changed.
-	Awaiting, Changed uint64 `default:""`
+// sequel is what has become of the work that a rule has last begun.
+type sequel struct {
+	// HasBegun is set from the action until the rule is rearmed, or its condition is false.
+	HasBegun bool
+	// ByAction and ByWork tell what has changed something that the condition reads.
+	ByAction, ByWork bool
+	// IsPending is set between LateChange.Begin and LateChange.End.
+	IsPending bool
+	// Children counts the spawned platforms that are at work and may make several changes.
+	Children int32
+}
+
+// work is the part of a rule's work that one platform does.
+type work struct {
+	// tests holds a function for each part and process that takes part.
+	tests []func(*Platform) bool
+	// delays counts the waits of after. It is defined only if a rule with that key takes part.
+	delays State[int32]
+}
+
+func (w *work) isUnderWay(p *Platform) bool {
+	return anyHolds(p, w.tests) || (w.delays.template != nil && *w.delays.Of(p) > 0)
+}
+
+func anyHolds(p *Platform, tests []func(*Platform) bool) bool {
+	return slices.ContainsFunc(tests, func(test func(*Platform) bool) bool { return test(p) })
 }
 
 // mix adds a word to a fingerprint. A change of a single word always changes the result.
@@ -51,27 +85,81 @@ func (rep *repetition) fingerprint(p *Platform) (sum uint64) {
 	return sum
 }
 
-// actAndRearm runs the rule's action, and rearms the rule if that has changed what it reads.
-func (r *rule) actAndRearm(p *Platform, act func(*Platform)) {
-	before := r.repetition.fingerprint(p)
-	p.acting = r.bit
-	act(p)
-	p.acting = 0
-	if r.repetition.fingerprint(p) == before {
+// act runs the rule's own action.
+func (rep *repetition) act(p *Platform, action func(*Platform)) {
+	before := rep.fingerprint(p)
+	if rep.state.template == nil {
+		action(p)
+		if rep.fingerprint(p) != before {
+			rep.rearm(p)
+		}
 		return
 	}
-	if r.repetition.isAwaiting {
-		if late := p.template.late.Of(p); late.Awaiting&r.bit != 0 {
-			late.Changed |= r.bit
-			return
-		}
+	state := rep.state.Of(p)
+	*state = sequel{HasBegun: true, Children: state.Children}
+	action(p)
+	state.ByAction = rep.fingerprint(p) != before
+	if state.ByAction && rep.isDue(p) {
+		rep.rearm(p)
 	}
-	p.rearm(r.bit)
 }
 
-func (p *Platform) rearm(rules uint64) {
-	p.template.ruling.Of(p).Holding &^= rules
-	p.rearmed |= rules
+// runAsWork runs a script that is part of the work of some rules.
+func runAsWork(p *Platform, of []*repetition, run func(*Platform)) {
+	if len(of) == 0 {
+		run(p)
+		return
+	}
+	before := of[0].fingerprint(p)
+	runAsWork(p, of[1:], run)
+	if of[0].fingerprint(p) != before {
+		of[0].noteChange(p)
+	}
+}
+
+func (rep *repetition) noteChange(p *Platform) {
+	state := rep.state.Of(p)
+	state.ByWork = state.HasBegun
+}
+
+// isDue reports whether a change is complete. That of the action does not wait for the rest of the
+// work, so that a rule which takes its own share of a backlog can begin several works side by side.
+func (rep *repetition) isDue(p *Platform) bool {
+	state := rep.state.Of(p)
+	if state.IsPending || !(state.ByAction || state.ByWork) || anyHolds(p, rep.errands) {
+		return false
+	}
+	return state.ByAction || (state.Children == 0 && !rep.rest.isUnderWay(p))
+}
+
+func (rep *repetition) isHolding(p *Platform) bool {
+	return p.template.ruling.Of(p).Holding&rep.rule.bit != 0
+}
+
+// hasEnded is the condition on which conclude runs.
+func (rep *repetition) hasEnded(f *script.Frame) bool {
+	p := platformOf(f)
+	return rep.state.Of(p).HasBegun && (!rep.isHolding(p) || rep.isDue(p))
+}
+
+func (rep *repetition) conclude(p *Platform) {
+	if rep.doubt != "" && rep.isHolding(p) && !rep.state.Of(p).ByAction {
+		p.Fail("%s: %s has changed and the condition is still true, but %s, so it is not known whether the rule is "+
+			"to run again: write a process instead, as in \"while true: wait(CONDITION); ACTION; wait(...)\", whose "+
+			"last wait is for the end of the work, or for \"not (CONDITION)\" to act only once",
+			rep.rule.node.Where(), rep.names[0], rep.doubt)
+	}
+	rep.rearm(p)
+}
+
+func (rep *repetition) rearm(p *Platform) {
+	if rep.isHolding(p) {
+		p.template.ruling.Of(p).Holding &^= rep.rule.bit
+		p.rearmed |= rep.rule.bit
+	}
+	if rep.state.template != nil {
+		*rep.state.Of(p) = sequel{Children: rep.state.Of(p).Children}
+	}
 }
 
 // countRepeat is called before a rule runs again. A repeat begins a new chain of signals, since
@@ -87,60 +175,28 @@ func (p *Platform) countRepeat(r *rule) {
 	}
 }
 
-// LateChange is what commands do to a part of their platform some time after they are given. A when
-// rule that gives such a command runs again only once the command has ended.
-type LateChange struct {
-	// part is the name of the part that is changed.
-	part string
-	// awaiting has a bit for each rule that gives one of the commands and can run again, and
-	// reading for those among them whose condition reads the part.
-	awaiting, reading uint64
+// countedChild is a template whose platforms count as the work of a rule of their parent.
+type countedChild struct {
+	template *template
+	of       *repetition
+	work     work
+	// hasTold is set once the platform has told its parent that its work has ended.
+	hasTold State[bool]
+	ended   sim.Event[sim.None]
 }
 
-// DefineLateChange declares that commands change the numbers of the part with a name.
-func DefineLateChange(part string, commands ...*Member) *LateChange {
-	change := &LateChange{part: part}
-	for _, m := range commands {
-		m.lateChange = change
-	}
-	return change
-}
-
-// lateSetting is a setting whose changes have a LateChange.
-type lateSetting struct {
-	inputs *settingInputs
-	change *LateChange
-}
-
-// AlsoBy declares that a setting which the part follows causes the change too.
-func (c *LateChange) AlsoBy(setting Number) {
-	if ins := setting.inputs; ins != nil {
-		ins.template.lateSettings = append(ins.template.lateSettings, lateSetting{ins, c})
+// countChild is called for each platform that p spawns.
+func (p *Platform) countChild(t *template) {
+	for _, child := range p.template.repeats.children {
+		if child.template == t {
+			child.of.state.Of(p).Children++
+		}
 	}
 }
 
-// IsAwaited reports whether Begin and End matter to any rule. It is for handlers and Slot.Later.
-func (c *LateChange) IsAwaited() bool { return c.awaiting != 0 }
-
-// Begin is called by a command whose change is under way.
-func (c *LateChange) Begin(p *Platform) {
-	if rule := p.acting & c.awaiting; rule != 0 {
-		p.template.late.Of(p).Awaiting |= rule
+func (child *countedChild) tellParent(p *Platform) {
+	if hasTold := child.hasTold.Of(p); !*hasTold && p.Parent() != 0 {
+		*hasTold = true
+		child.ended.Send(p.context, p.Parent(), p.world.lookahead, sim.None{})
 	}
-}
-
-// End is called when no command is under way any more. hasChanged says whether the part has changed.
-func (c *LateChange) End(p *Platform, hasChanged bool) {
-	if c.awaiting == 0 {
-		return
-	}
-	late := p.template.late.Of(p)
-	ended := late.Awaiting & c.awaiting
-	again := late.Changed
-	if hasChanged {
-		again |= c.reading
-	}
-	p.rearm(ended & again)
-	late.Awaiting &^= ended
-	late.Changed &^= ended
 }

@@ -228,7 +228,9 @@ func (p *Platform) bearingOf(c *Contact) float64 {
 	return roundedToNorth(p.world.Bearing(p.Position(), c.Position))
 }
 
-func (p *Platform) courseOf(c *Contact) float64 { return roundedToNorth(p.world.Course(c.Motion, c.Time)) }
+func (p *Platform) courseOf(c *Contact) float64 {
+	return roundedToNorth(p.world.Course(c.Motion, c.Time))
+}
 
 func (p *Platform) elevationOf(c *Contact) float64 {
 	_, elevation := p.world.Sight(p.Position(), c.Position)

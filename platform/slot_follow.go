@@ -53,6 +53,7 @@ func (s *Slot) Follow(setting string, value Varying, changed func(p *Platform)) 
 		s.followed = append(s.followed, setting)
 		s.OnStart(func(p *Platform) { p.awaitStep(number) })
 	}
+	s.compiler.deferred.last = append(s.compiler.deferred.last, n.followOthers)
 	s.Later(func() {
 		if n.needsWatch() {
 			s.watchSetting(n, changed)

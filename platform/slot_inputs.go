@@ -38,6 +38,8 @@ type settingInput struct {
 	variable *variable
 	// slot is nil unless the input is a member of a part.
 	slot *Slot
+	// posted is nil unless the input is a posting.
+	posted *postedRead
 	// drifts is set if it changes between the events of the platform.
 	drifts bool
 	// isPosition is set for the platform's own position.

@@ -39,8 +39,8 @@ type Member struct {
 	makes Template
 	// adds is set by Adds, and sets by Sets.
 	adds, sets bool
-	// lateChange is what DefineLateChange has set, or nil.
-	lateChange *LateChange
+	// lateChanges holds those from DefineLateChange.
+	lateChanges []*LateChange
 	// alwaysAccepted is set by AlwaysAccepted.
 	alwaysAccepted bool
 	// endings holds those from EndsWith, EndsLaterWith and MoveEnds.Add.
@@ -73,6 +73,8 @@ type Use struct {
 	trigger *signal
 	// at is the call, in a script.
 	at script.Place
+	// loops is the number of loops that repeat the call.
+	loops int
 	// isAwaited is set if the call is an argument of a wait.
 	isAwaited bool
 	// awaits is the signal of its success, if a process waits for the command and for nothing else.
@@ -379,6 +381,7 @@ func (s *Slot) compileArguments(m *Member, c *script.Call, size uintptr) (
 	memory = c.Reserve(int(size+7) / 8)
 	use := Use{name: c.Name, at: c.Place, values: map[string]*script.Expr{}, has: c.Has}
 	use.rule = s.compiler.currentRule
+	use.loops = s.compiler.scripts.Loops()
 	if r := use.rule; r != nil && r.triggers != nil {
 		use.trigger = r.triggers[len(r.triggers)-1]
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
@@ -21,6 +22,8 @@ type Posting struct {
 	platforms []sim.EntityID
 	// posted is the sum of the changes that the platform has added to its total.
 	posted State[int]
+	// subscriptions says whom a change wakes; see news.go.
+	subscriptions []subscription
 }
 
 // Post declares an attribute, as Attribute does, which is also a Posting. Only the events of the
@@ -53,7 +56,21 @@ func (o *Posting) Use() {
 		when:  script.ConstantBool(false),
 		await: func(p *Platform) { o.post(p, o.get(p)) },
 	})
-	t.world.removed.Listen(s, func(p *Platform, _ *sim.None) { o.post(p, 0) })
+	t.world.removed.Listen(s, func(p *Platform, _ *sim.None) {
+		o.post(p, 0)
+		p.announce()
+	})
+}
+
+// Reads is Use for a part whose functions read the posting. A dispatcher's cost that calls one of
+// them then follows the posting.
+func (s *Slot) Reads(o *Posting) {
+	o.Use()
+	n := &s.template.news
+	if n.readByParts == nil {
+		n.readByParts = map[*Slot][]*Posting{}
+	}
+	n.readByParts[s] = append(n.readByParts[s], o)
 }
 
 func (o *Posting) post(p *Platform, value int) {
@@ -64,6 +81,7 @@ func (o *Posting) post(p *Platform, value int) {
 	if total := o.totalOf(p.ID()); total != nil {
 		total.Add(p.context, float64(value-*posted))
 		*posted = value
+		p.announceSoon(o.readersOf(p.ID()))
 	}
 }
 
@@ -88,57 +106,102 @@ func (o *Posting) Of(p *Platform, id sim.EntityID) (value int, ok bool) {
 	return int(total.Read(p.context).Sum), true
 }
 
-// postedParts lists the parts whose postings a script can read after the dot of a platform.
+// postedParts lists the parts whose postings a script can read after the dot of a platform. A setting
+// may name a part that is installed later, and so has yet to declare its postings.
 func (s *scope) postedParts(of *script.Expr, at script.Place) (list []script.Member) {
-	byName := map[string][]*Posting{}
 	for _, t := range s.compiler.world.templates {
 		for _, slot := range t.slots {
-			if slot.postings != nil && byName[slot.name] == nil {
+			isListed := slices.ContainsFunc(list, func(m script.Member) bool { return m.Name == slot.name })
+			if (slot.postings != nil || slot.stage != installed) && !isListed {
 				list = append(list, script.Member{Name: slot.name, Get: func() *script.Expr {
-					s.compiler.noteInput(settingInput{name: "another platform", drifts: true})
-					return postedPart(byName[slot.name], of, at)
+					return s.postedPart(slot.name, of, at)
 				}})
 			}
-			byName[slot.name] = append(byName[slot.name], slot.postings...)
 		}
 	}
 	return list
 }
 
-// postedPart compiles PLATFORM.PART, given the postings of all parts of that name.
-func postedPart(all []*Posting, of *script.Expr, at script.Place) *script.Expr {
-	e := &script.Expr{Type: script.Type{Kind: script.Object, Name: "part of another platform"}}
-	for i, o := range all {
-		isAlike := func(other *Posting) bool { return other.name == o.name }
-		if slices.IndexFunc(all, isAlike) < i {
-			continue
+// postingsOf returns the postings of all parts with a name, and whether all those are installed.
+func (w *World) postingsOf(part string) (all []*Posting, isComplete bool) {
+	isComplete = true
+	for _, t := range w.templates {
+		if slot := t.slot(part); slot != nil {
+			all = append(all, slot.postings...)
+			isComplete = isComplete && slot.stage == installed
 		}
-		e.Members = append(e.Members, script.Member{Name: o.name, Get: func() *script.Expr {
-			var alike []*Posting
-			for _, other := range all {
-				if isAlike(other) {
-					other.Use()
-					alike = append(alike, other)
-				}
-			}
-			return postedValue(alike, of, at)
+	}
+	return all, isComplete
+}
+
+// postedPart compiles PLATFORM.PART.
+func (s *scope) postedPart(part string, of *script.Expr, at script.Place) *script.Expr {
+	e := &script.Expr{Type: script.Type{Kind: script.Object, Name: "part of another platform"}}
+	all, isComplete := s.compiler.world.postingsOf(part)
+	if !isComplete {
+		e.Unlisted = func(name string) *script.Expr {
+			read := &postedRead{of: of}
+			s.compiler.common.Later(func() { s.findPostings(read, part, name, at) })
+			return s.postedValue(read, at)
+		}
+		return e
+	}
+	for _, name := range postingNames(all) {
+		e.Members = append(e.Members, script.Member{Name: name, Get: func() *script.Expr {
+			read := &postedRead{of: of}
+			s.findPostings(read, part, name, at)
+			return s.postedValue(read, at)
 		}})
 	}
 	return e
 }
 
-// postedValue compiles PLATFORM.PART.NAME, given the posting of each template that has it.
-func postedValue(postings []*Posting, of *script.Expr, at script.Place) *script.Expr {
-	read := func(f *script.Frame) float64 {
-		p, id := platformOf(f), of.Handle(f)
-		for _, o := range postings {
+func postingNames(all []*Posting) (names []string) {
+	for _, o := range all {
+		if !slices.Contains(names, o.name) {
+			names = append(names, o.name)
+		}
+	}
+	return names
+}
+
+func (s *scope) findPostings(read *postedRead, part, name string, at script.Place) {
+	all, _ := s.compiler.world.postingsOf(part)
+	for _, o := range all {
+		if o.name == name {
+			o.Use()
+			read.postings = append(read.postings, o)
+		}
+	}
+	if read.postings != nil {
+		return
+	}
+	help := "let its platform tell of that with a message"
+	if all != nil {
+		help = spelling.Help(name, "attributes", postingNames(all))
+	}
+	at.Report(help, "other platforms cannot read %s.%s", part, name)
+}
+
+// postedValue compiles PLATFORM.PART.NAME.
+func (s *scope) postedValue(read *postedRead, at script.Place) *script.Expr {
+	e := &script.Expr{Type: plainType(), Drifts: read.of.Drifts || !s.followsPostings()}
+	e.Number = func(f *script.Frame) float64 {
+		p, id := platformOf(f), read.of.Handle(f)
+		for _, o := range read.postings {
 			if value, ok := o.Of(p, sim.EntityID(id)); ok {
 				return float64(value)
 			}
 		}
 		at.Fail(f, "platform %s has no part %s that others can read: specify a platform that has the part "+
-			"and is listed under platforms", p.world.handleText(platformName, id), postings[0].slot.name)
+			"and is listed under platforms", p.world.handleText(platformName, id), read.postings[0].slot.name)
 		return 0
 	}
-	return &script.Expr{Type: plainType(), Drifts: true, Number: read}
+	input := settingInput{name: "another platform", posted: read, drifts: e.Drifts}
+	if read.of.Const { // otherwise the value may need a record
+		input.value = e
+	}
+	s.compiler.noteInput(input)
+	s.template.sightings = append(s.template.sightings, sighting{posted: read})
+	return e
 }

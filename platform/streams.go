@@ -37,6 +37,7 @@ func (t *template) lineageIn(state *core) *lineage {
 // passOnLineage gives its key and its descent to a child that the platform is spawning.
 func (p *Platform) passOnLineage(t *template, child *core) {
 	p.passOnDescent(t, child)
+	p.countChild(t)
 	if own := p.template.lineageIn(p.core); own != nil {
 		t.lineageIn(child).Key = childKey(own.Key, own.Children)
 		own.Children++

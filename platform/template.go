@@ -42,8 +42,6 @@ type template struct {
 	followsInputs bool
 	// watchedSettings counts the first of conditions, which watch settings.
 	watchedSettings int
-	// lateSettings holds what LateChange.AlsoBy was given.
-	lateSettings []lateSetting
 	// guests holds the slots from Slot.Guests that must be told of starts and switches.
 	guests []*Slot
 	// announced holds the slots of which others see whether they work.
@@ -57,8 +55,8 @@ type template struct {
 	lineage State[lineage]
 	pace    State[pace]
 	ties    ties
-	// late is defined only if a rule awaits a LateChange.
-	late State[lateChanges]
+	news    news
+	repeats repeats
 	// setters holds the calls of gauge that the run checks at its end.
 	setters []*setter
 	// birth is defined only if ordersByBirth.
@@ -205,6 +203,7 @@ func (t *template) start(c *sim.Context, state *core) {
 	for _, r := range t.rules {
 		r.startTimer(p)
 	}
+	p.startReading()
 	t.world.started.Raise(p, sim.None{})
 	p.end()
 }

@@ -124,7 +124,7 @@ templates:
       - {at: %d s, do: hook.stop()}
   raft: {strength: 3, parts: {can: {is: store, capacity: 50 L, level: 0 L}}}
 platforms:
-%s`, []int{0, 20, 100}[r.IntN(3)], action, 211+10*r.IntN(30), &platforms), 0, "done", "missed", "at.sum")
+%s`, []int{1, 20, 100}[r.IntN(3)], action, 211+10*r.IntN(30), &platforms), 0, "done", "missed", "at.sum")
 	}
 }
 

@@ -34,6 +34,12 @@ const (
 	At    = "at"
 	// Condition is any condition that is awaited: by a rule, a process or a setting.
 	Condition = "condition"
+	// RuleWork is a when rule that follows the work which its action begins.
+	RuleWork = "work of a rule"
+	// FollowedOthers is a setting that is told of changes in other platforms.
+	FollowedOthers = "setting that follows others"
+	// HeldArrivals is a queue that sorts the requests of spawned platforms, under a lookahead.
+	HeldArrivals = "held arrivals"
 	// EventWait is a process's wait for an event, rather than for a command or a duration.
 	EventWait = "wait for an event"
 	// EndlessWait is a period or a delay that may change to or from inf.

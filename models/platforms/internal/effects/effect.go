@@ -148,6 +148,9 @@ func (e *effector) land(p *platform.Platform, s stroke) {
 			r.Amount = p.Strength()
 		case e.Gives.Given():
 			r.Amount = e.receivers[p.Template()].Add(p, s.Amount)
+			if r.Amount > 0 {
+				e.fills[p.Template()].Made(p, by)
+			}
 		case s.Amount > 0:
 			r.Amount = withSliver(s.Amount, p.Strength())
 			p.SetStrength(p.Strength() - r.Amount)
@@ -163,10 +166,15 @@ func (e *effector) land(p *platform.Platform, s stroke) {
 	e.receipt.Send(p.Context(), by, p.World().Lookahead(), r)
 }
 
+func storeEffects(sign float64) map[string]float64 {
+	return map[string]float64{"level": sign, "share": sign}
+}
+
 // findReceivers finds the store that the effector fills in each template among its targets.
 func (e *effector) findReceivers() {
 	w, unit := e.slot.World(), e.store.Unit()
 	e.receivers = map[platform.Template]platform.Store{}
+	e.fills = map[platform.Template]*platform.LateChange{}
 	e.slot.Guests(e.slot.String(), func(guest *platform.Slot) {
 		if !w.Includes(e.Targets, guest.Template()) {
 			return
@@ -175,6 +183,7 @@ func (e *effector) findReceivers() {
 		for _, part := range guest.Parts("") {
 			if s, ok := part.Provided().(platform.Store); ok && s.Unit() == unit && (e.Into == "" || e.Into == part.Name()) {
 				e.receivers[guest.Template()], names = s, append(names, part.Name())
+				e.fills[guest.Template()] = platform.DefineLateChange(part.Name(), e.using, storeEffects(1))
 			}
 		}
 		if len(names) > 1 {
@@ -182,6 +191,11 @@ func (e *effector) findReceivers() {
 				w.TemplateName(guest.Template()), strings.Join(names, ", "))
 		}
 	})
+	for _, part := range e.slot.Parts("") {
+		if part.Provided() == any(e.store) {
+			e.drains = platform.DefineLateChange(part.Name(), e.using, storeEffects(-1)).Own()
+		}
+	}
 	e.slot.Later(func() {
 		at, what := "gives", "store"
 		if len(e.receivers) == 0 {

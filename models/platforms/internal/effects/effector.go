@@ -50,6 +50,10 @@ type effector struct {
 	outcome platform.Outcome
 	// receivers holds the store that Gives fills, for each template that has one.
 	receivers map[platform.Template]platform.Store
+	// fills holds what a gift does to each of receivers, and drains what it does to store.
+	fills  map[platform.Template]*platform.LateChange
+	drains *platform.LateChange
+	using  *platform.Member
 	// givers are the effectors of the template that give from the same store, with this one.
 	givers []*effector
 	// rivals lists the template's other effectors whose work on a target would make this effector's
@@ -168,8 +172,10 @@ func (e *effector) declareNames() {
 		e.reasons[i] = slot.World().Text(missReason(i).String())
 	}
 	use := platform.Command(slot, "use", "starts acting on a platform", func(p *platform.Platform, a target) { e.use(p, a.Target) })
+	e.using = use
 	e.declareWaits(use)
 	platform.Command(slot, "stop", "aborts the current use", e.stop)
+	slot.UnderWay(e.busy)
 	platform.Attribute(slot, "busy", "", "whether a use is in progress", e.busy)
 	platform.Attribute(slot, "target", "", "the target of the current use, or nobody",
 		func(p *platform.Platform) sim.EntityID { return e.state.Of(p).Target })

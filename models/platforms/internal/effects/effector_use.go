@@ -298,6 +298,9 @@ func (e *effector) finish(p *platform.Platform, r receipt) {
 	if e.Gives.Given() {
 		e.store.Add(p, -r.Amount)
 	}
+	if e.drains != nil && r.Amount > 0 {
+		e.drains.Made(p, p.ID())
+	}
 	done := effectDone{target, r.Amount}
 	e.done.Raise(p, done)
 	e.waits.finish(p, useEnd{effectDone: done})

@@ -313,6 +313,7 @@ func (b *buffer) moveFirst(p *platform.Platform, direction int) {
 func (b *buffer) move(
 	p *platform.Platform, e errand, item *platform.Message, n portion, waited sim.Duration,
 ) {
+	b.stocking.porters[e.By.Porter].changes[e.Direction].Made(p, e.By.ID)
 	end := errandEnd{Porter: e.By.Porter, Waited: waited}
 	if e.Direction == getting {
 		b.state.Of(p).Passed += n.Amount

@@ -111,8 +111,8 @@ type porter struct {
 	item *platform.MessageType
 	// buffers are the parts that For names.
 	buffers []*buffer
-	// change is what a put or a get does to the buffer of its own platform.
-	change *platform.LateChange
+	// changes holds what a put and a get do to a buffer, by direction.
+	changes [2]*platform.LateChange
 	// check finds out whether an errand has reached its buffer.
 	check                   sim.Event[sim.None]
 	got, delivered, refused platform.Signal[porterNews]
@@ -191,7 +191,7 @@ func installPorter(slot *platform.Slot, set *porterSettings) {
 	put.WithdrawWith(o.withdraw)
 	platform.EndsWith(get, o.got, o.refused)
 	get.WithdrawWith(o.withdraw)
-	o.declareChange(put, get)
+	o.declareChanges(put, get)
 	put.OnUse(o.checkUse)
 	get.OnUse(o.checkUse)
 	slot.Later(func() {
@@ -215,22 +215,11 @@ func installPorter(slot *platform.Slot, set *porterSettings) {
 	})
 }
 
-// declareChange lets a when rule that gives a put or a get run again once that has ended.
-func (o *porter) declareChange(put, get *platform.Member) {
-	o.change = platform.DefineLateChange(o.For, put, get)
-	o.slot.Later(func() {
-		if !o.change.IsAwaited() {
-			return
-		}
-		succeed := func(p *platform.Platform, news *porterNews) { o.change.End(p, news.Owner == p.ID()) }
-		o.got.Listen(o.slot, succeed)
-		o.delivered.Listen(o.slot, succeed)
-		o.refused.Listen(o.slot, func(p *platform.Platform, _ *porterNews) {
-			if o.state.Of(p).Owner == 0 { // otherwise a new command has replaced the refused one
-				o.change.End(p, false)
-			}
-		})
-	})
+// declareChanges lets a when rule follow the puts and gets of its work.
+func (o *porter) declareChanges(put, get *platform.Member) {
+	o.changes[putting] = platform.DefineLateChange(o.For, put, map[string]float64{"level": 1, "starved": -1})
+	o.changes[getting] = platform.DefineLateChange(o.For, get, map[string]float64{"level": -1, "blocked": -1})
+	o.slot.UnderWay(func(p *platform.Platform) bool { return o.state.Of(p).Owner != 0 })
 }
 
 func (o *porter) findBuffers() {
@@ -355,7 +344,6 @@ func (o *porter) begin(p *platform.Platform, item *platform.Message, a errandTer
 	case len(o.buffers[0].roll.All(p)) > 0:
 		a.At = o.buffers[0].roll.All(p)[0]
 	}
-	o.change.Begin(p)
 	if item != nil {
 		o.carry(p, item)
 	} else if o.counts {

@@ -171,7 +171,8 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 				r.resized.Begin(p)
 			}
 		}).Sets()
-	r.resized = platform.DefineLateChange(slot.Name(), r.resizing)
+	r.resized = platform.DefineLateChange(slot.Name(), r.resizing, nil).Own()
+	slot.UnderWay(func(p *platform.Platform) bool { return r.line.state.Of(p).Due })
 	r.resized.AlsoBy(set.Capacity)
 	r.declareForks()
 	builtin.Removal(slot).Listen(slot, r.releaseAll)
@@ -237,6 +238,7 @@ func (r *resource) receive(p *platform.Platform, m *ticketMessage) {
 		r.withdraw(p, m.Loan)
 	case r.canFit(p, m.Loan.Amount):
 		r.line.add(p, m.Loan, m.Terms)
+		r.lending.tickets[m.Loan.Ticket].change.Made(p, m.Loan.User)
 	default:
 		r.line.series.refused.write(p, 1)
 		r.tell(p, refused, &m.Loan, resourceNews{Reason: r.tooMuch})

@@ -36,7 +36,7 @@ func (t *ticket) declareShortest() {
 						"platforms with %s are spawned, so other platforms cannot read their queues", r.slot)
 				}
 				for _, posting := range r.postedLoad {
-					posting.Use()
+					t.slot.Reads(posting)
 				}
 			}
 		})

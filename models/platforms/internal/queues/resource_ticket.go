@@ -92,6 +92,8 @@ type ticket struct {
 	resources []*resource
 	// work is nil unless a script may work on while the ticket does not hold the resource.
 	work *untimedWork
+	// change is what a request does to the resource.
+	change *platform.LateChange
 	// check finds out whether a request has reached its resource.
 	check sim.Event[sim.None]
 	// gone and cancelled are reasons for which a request fails.
@@ -169,6 +171,9 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 		t.tellsEarlyEnds = request.AwaitedWith("hold")
 	})
 	request.OnUse(t.noteRequest)
+	effects := map[string]float64{"free": -1, "busy": 1, "waiting": 1, "demand": 1}
+	t.change = platform.DefineLateChange(set.For, request, effects).Loan()
+	slot.UnderWay(func(p *platform.Platform) bool { return t.state.Of(p).Owner != 0 })
 	slot.OnResults(t.reviewAbandonedLoans)
 	t.declareShortest()
 	slot.Later(func() { t.declareForks(request) })

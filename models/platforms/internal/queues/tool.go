@@ -82,8 +82,9 @@ func installTool(slot *platform.Slot, set *toolSettings) {
 	platform.EndsWith(work, t.done, t.dropped)
 	platform.Command(slot, "cancel", "drops its piece, if it has one",
 		func(p *platform.Platform, _ sim.None) { t.cancel(p) })
-	platform.Attribute(slot, "loaded", "", "whether it has a piece that is not finished",
-		func(p *platform.Platform) bool { return t.state.Of(p).Loaded })
+	isLoaded := func(p *platform.Platform) bool { return t.state.Of(p).Loaded }
+	platform.Attribute(slot, "loaded", "", "whether it has a piece that is not finished", isLoaded)
+	slot.UnderWay(isLoaded)
 	platform.Attribute(slot, "busy", "", "whether work is under way", t.isBusy)
 	builtin.Removal(slot).Listen(slot, t.leave)
 	attention := slot.Attention()
