@@ -22,9 +22,11 @@ func (ros *roster) lacksPlace(b *batch) bool {
 // mayMeanOrigin reports whether a scenario may be a sketch around 0°, 0°: that is in its space, and
 // its positions are not all far from there.
 func (ros *roster) mayMeanOrigin() bool {
-	const far = 1e6 // m
+	const far = 2e6 // m
 	w := ros.world
-	isNear := !ros.extent.known || w.space.BoxDistance(sim.Vec{}, ros.extent.box) < far
+	box := ros.extent.box
+	nearest := sim.Vec{X: min(max(0, box.Min.X), box.Max.X), Y: min(max(0, box.Min.Y), box.Max.Y)}
+	isNear := w.space.Distance(sim.Vec{}, nearest) < far
 	return isNear && w.Contains(Area(1), sim.Vec{})
 }
 

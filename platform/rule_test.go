@@ -184,7 +184,7 @@ func TestRulesThatNeverEndFailTheRun(t *testing.T) {
 	for rules, want := range map[string]string{
 		"[{when: x == 0, do: x = 1}, {when: x == 1, do: x = 2}, {when: x == 2, do: x = 0}]": "trigger each other",
 		`[{on: start, do: "for i in range(1e9): x += 1"}]`:                                  "s.yaml:3:56: the loops in one event",
-		`[{on: start, do: "spawn(t); spawn(t)"}]`:                                           "at which 3 of its ancestors",
+		`[{on: start, do: "spawn(t); spawn(t)"}]`:                                           "each of which spawns more",
 		"[{at: 1 s, do: x = 1 / x}]":                                                        "s.yaml:3:59: division by zero",
 		"[{every: (x - 1) * 1 s, do: pass}]":                                                "-1 s is out of range",
 	} {
