@@ -84,7 +84,12 @@ func (pr *process) compileWait(t *template, call *script.Wait) *processWait {
 	pr.waits = append(pr.waits, w)
 	for i := range call.Args() {
 		pr.isCompilingWait = true
-		c := t.compileCause(call, i)
+		var c cause
+		if call.Args() == 1 {
+			c = pr.compileLoneCause(t, w)
+		} else {
+			c = t.compileCause(call, i)
+		}
 		pr.isCompilingWait = false
 		switch {
 		case c.condition != nil:

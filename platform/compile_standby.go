@@ -1,6 +1,7 @@
 package platform
 
 import (
+	"cmp"
 	"math"
 	"reflect"
 	"regexp"
@@ -111,4 +112,28 @@ func (c *compiler) endlessAtTimes(length Number) string {
 func refuseEndless(length Number, help string) {
 	length.node.Warn(warning.Refused, help,
 		"this is inf at some times, and a delay that begins then would not end when it is finite again")
+}
+
+// compileLoneCause compiles the only argument of a wait. If that is a duration which is inf for a
+// while, the wait begins again when the duration changes.
+func (pr *process) compileLoneCause(t *template, w *processWait) (only cause) {
+	length := t.compileLength(pr.node, func() *script.Expr {
+		only = t.compileCause(w.Wait, 0)
+		return cmp.Or(only.duration, script.Failed())
+	})
+	if length.inputs == nil || slices.Contains(length.inputs.names, "it") {
+		return only
+	}
+	duration := new(*only.duration)
+	only.duration = duration
+	standby := t.addStandby(length, func(p *Platform) { pr.waitAgain(p, w) })
+	standby.restore = w.restoreLocals
+	c := t.compiler
+	c.deferred.later = append(c.deferred.later, func() {
+		// Other waits keep their speed.
+		if standby.state.template != nil || (standby.isBlind && c.mentionsInf()) {
+			duration.Number = func(f *script.Frame) float64 { return standby.seconds(platformOf(f)) }
+		}
+	})
+	return only
 }

@@ -26,14 +26,10 @@ type standbyState struct {
 }
 
 // Length reads the length for a wait that begins now.
-func (s *Standby) Length(p *Platform) sim.Duration {
-	seconds := s.length.Of(p)
-	s.note(p, seconds)
-	return sim.FromSeconds(seconds)
-}
+func (s *Standby) Length(p *Platform) sim.Duration { return sim.FromSeconds(s.seconds(p)) }
 
-// note takes the length with which a wait begins.
-func (s *Standby) note(p *Platform, seconds float64) {
+func (s *Standby) seconds(p *Platform) float64 {
+	seconds := s.length.Of(p)
 	isEndless := math.IsInf(seconds, 1)
 	switch {
 	case isEndless && s.isBlind:
@@ -46,6 +42,7 @@ func (s *Standby) note(p *Platform, seconds float64) {
 	default:
 		*s.state.Of(p) = standbyState{}
 	}
+	return seconds
 }
 
 // isOn also prepares the frame.
@@ -68,4 +65,16 @@ func (s *Standby) nextChange(f *script.Frame) sim.Time {
 		p.try(func(f *script.Frame) { next = s.length.expr.Next(f) })
 	}
 	return next
+}
+
+// waitAgain reads the duration of a wait again, if the process is still at that wait.
+func (pr *process) waitAgain(p *Platform, w *processWait) {
+	if pr.current(p) != w {
+		return
+	}
+	w.restoreLocals(p)
+	length := pr.giveCommands(p, w)
+	if pr.works == nil || !pr.beginsPaused(p, w, length) {
+		Reschedule(p, pr.timer, &pr.state.Of(p).Timer, p.Now().Add(length))
+	}
 }
