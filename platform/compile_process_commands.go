@@ -125,6 +125,9 @@ func (pr *process) addOwnCommand(t *template, event *signal) {
 
 // follow takes a call of any command of the part.
 func (own *ownCommand) follow(call *commandCall) {
+	if !call.member.replaces(&own.ending) {
+		return
+	}
 	call.replaces = append(call.replaces, own)
 	e := call.endingWith(own.ending.announced)
 	if e == nil {
@@ -139,6 +142,13 @@ func (own *ownCommand) follow(call *commandCall) {
 	if e.argument != "" { // the part must tell whether the command was cut short
 		call.member.uses[call.use].isAwaited = true
 	}
+}
+
+// replaces reports whether the command takes the place of one of the same part with the ending e.
+// A command from DefineEnds runs beside the part's other commands, as a climb does beside a move.
+func (m *Member) replaces(e *ending) bool {
+	done := m.endings[0].done
+	return done == e.done || (done.addressee == nil && e.done.addressee == nil)
 }
 
 // addWithdrawal adds the state that a process needs if one of its waits can withdraw a command.

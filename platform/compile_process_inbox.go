@@ -79,7 +79,8 @@ func (pr *process) countTaker(kept *tray, taker *processWait) {
 // which the process would take for the end of its own.
 func (pr *process) clearAtCommands(kept *tray) {
 	for _, call := range pr.calls {
-		if call.member.slot == kept.part {
+		isUnannounced := call.member.endings[0].announced.addressee != nil
+		if call.member.slot == kept.part && !isUnannounced {
 			call.clears = append(call.clears, listener{run: kept.clear})
 		}
 	}

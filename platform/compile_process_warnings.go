@@ -19,8 +19,8 @@ func (pr *process) reviewCommands(t *template, w *processWait) {
 		if c.ending.argument != "" && w.timed >= 0 {
 			pr.reviewLimitOnHold(t, w, i)
 		}
-		isSamePart := func(earlier int) bool { return w.causes[earlier].slot == c.slot }
-		if c.ending.move != nil && slices.ContainsFunc(commands, isSamePart) {
+		isSameMover := func(earlier int) bool { return w.causes[earlier].ending.move == c.ending.move }
+		if c.ending.move != nil && slices.ContainsFunc(commands, isSameMover) {
 			w.ArgAt(i).Report("write a wait for each move", "this move would replace the one before it at once")
 			return
 		}

@@ -144,3 +144,22 @@ platforms: [{template: shelf}, {template: maker, count: 2}]
 		}
 	}
 }
+
+func TestAWaitForAnAltitudeEndsWithThatClimb(t *testing.T) {
+	const stamp = "; observe(x, now)"
+	for _, c := range []timedScript{
+		{"a climb", "", "wait(move.set_altitude(100 m))" + stamp, 50},
+		{"none", "", "wait(1 s); wait(move.set_altitude(0 m))" + stamp, 1},
+		{"its own earlier one", "", "wait(move.set_altitude(100 m), 10 s); wait(move.set_altitude(0 m))" + stamp, 20},
+		{"a rule's", "{at: 9 s, do: move.set_altitude(5 m)}", failsWith("move.set_altitude(100 m)", "replaced"), 9},
+		{"beside a move", "", "move.go(site); wait(move.set_altitude(100 m)); wait(move.arrived)" + stamp, 100},
+		{"with a move", "", "if wait(move.set_altitude(100 m), move.go(site)): observe(x, now)", 50},
+		{"no fuel", "{at: 9 s, do: tank.take(3 L)}", "move.go(site)\n" + failsWith("move.set_altitude(100 m)", "empty"), 9},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			r := patrolWith(t, generalMover+", climb: 2 m/s", c.rules, c.script).Run()
+			r.Expect("x.count", 1, 0)
+			r.Expect("x.mean", c.want, 0.1)
+		})
+	}
+}

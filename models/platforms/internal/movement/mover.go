@@ -104,12 +104,13 @@ type mover struct {
 	slot *platform.Slot
 	set  *moverSettings
 	kinematics.Geometry
-	state    platform.State[moverState]
-	wake     sim.Event[sim.None]
-	arrived  platform.Signal[moverArrival]
-	waypoint platform.Signal[moverWaypoint]
-	lost     platform.Signal[moverLoss]
-	ends     *platform.MoveEnds
+	state      platform.State[moverState]
+	wake       sim.Event[sim.None]
+	arrived    platform.Signal[moverArrival]
+	waypoint   platform.Signal[moverWaypoint]
+	lost       platform.Signal[moverLoss]
+	ends       *platform.MoveEnds
+	climbWaits climbWaits
 	// supply is nil unless it draws on a store.
 	supply *Supply
 	// helm is nil unless the mover's turns or acceleration are limited.
@@ -205,8 +206,7 @@ func (m *mover) followSettings() {
 		m.steer(p)
 	})
 	m.slot.Follow("altitude", m.set.Altitude, func(p *platform.Platform) {
-		m.state.Of(p).Altitude = m.set.Altitude.Of(p)
-		m.steer(p)
+		m.setAltitude(p, m.set.Altitude.Of(p), 0)
 	})
 }
 
@@ -324,6 +324,7 @@ func (m *mover) steer(p *platform.Platform) {
 		m.supply.Rest(p)
 	}
 	platform.Reschedule(p, m.wake, &s.Next, until)
+	m.reviewClimb(p, isSupplied)
 }
 
 // maxInstantLegs limits the legs in one instant. It fails a run whose pattern is so small that no

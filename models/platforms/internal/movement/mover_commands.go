@@ -61,10 +61,9 @@ func (m *mover) declareSetters() {
 			m.state.Of(p).Speed = a.Speed
 			m.steer(p)
 		}).OnUse(func(u platform.Use) { m.fastest = max(m.fastest, u.Highest("speed")) })
-	platform.Command(m.slot, "set_altitude", "climbs or descends to an altitude and holds it, without interrupting the "+
+	climbs := platform.Command(m.slot, "set_altitude", "climbs or descends to an altitude and holds it, without interrupting the "+
 		"current command", func(p *platform.Platform, a altitude) {
-		m.state.Of(p).Altitude = a.Altitude
-		m.steer(p)
+		m.setAltitude(p, a.Altitude, p.Caller())
 	}).OnUse(func(u platform.Use) {
 		u.Climbs(m.slot, "altitude")
 		m.climbs = true
@@ -72,6 +71,7 @@ func (m *mover) declareSetters() {
 			u.Errorf(thirdAxisHelp, noThirdAxis)
 		}
 	})
+	m.declareClimbWaits(climbs)
 }
 
 type repeatArgument struct {
