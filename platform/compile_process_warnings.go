@@ -144,7 +144,8 @@ func (pr *process) awaitsEvent(test func(*signal) bool) bool {
 	})
 }
 
-// scriptListeners returns the number of rules and processes of a template that listen to the signal.
+// scriptListeners returns the number of rules and processes of a template that listen to the
+// signal.
 func (s *signal) scriptListeners(t *template) (n int) {
 	for _, l := range s.listeners[t.number] {
 		if l.rank == ruleRank {

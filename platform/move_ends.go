@@ -82,8 +82,8 @@ func DefineMoveEnds[T any](s *Slot, arrived Signal[T]) *MoveEnds {
 	return m
 }
 
-// TellsFailure is for a signal by which rules learn that a move has failed. Like arrived, it is kept
-// for a process until the mover's next command.
+// TellsFailure is for a signal by which rules learn that a move has failed. Like arrived, it is
+// kept for a process until the mover's next command.
 func (m *MoveEnds) TellsFailure[T any](failed Signal[T]) {
 	failed.KeepUntil(m.replaced)
 	failed.s.markEnd(endsInFailure)
@@ -162,8 +162,8 @@ func (m *MoveEnds) Decline(p *Platform, why MoveFailure) { m.raise(p, m.declined
 // reports whether it has something to move on.
 func (m *MoveEnds) GoesOnWhile(hasSupply func(*Platform) bool) { m.hasSupply = hasSupply }
 
-// stalls reports whether the signal s, which is being heard, tells of a failure that a refill mends.
-// m may be nil.
+// stalls reports whether the signal s, which is being heard, tells of a failure that a refill
+// mends. m may be nil.
 func (m *MoveEnds) stalls(p *Platform, s *signal) bool {
 	return m != nil && m.hasSupply != nil && s == m.failed.s &&
 		(*moveNews)(p.frame.It).Reason == m.reasons[StoreEmpty]

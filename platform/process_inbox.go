@@ -127,8 +127,8 @@ func (w *processWait) oldestKept(p *Platform) int {
 }
 
 // lookLater is for a wait that has found an entry which a signal can outdate. What the process has
-// just done may yet do that, as when it makes a rule give the mover a new command. So the wait takes
-// the entry only when the parts and rules have reacted.
+// just done may yet do that, as when it makes a rule give the mover a new command. So the wait
+// takes the entry only when the parts and rules have reacted.
 func (pr *process) lookLater(p *Platform) {
 	p.AtEnd(func() {
 		p.depth = 0 // maxWaits ends a loop of such waits, and can name its line

@@ -34,9 +34,9 @@ type Work struct {
 	isFollowed bool
 }
 
-// Work is for a part whose command begins work that the signal interrupted stops. The attributes tell
-// whether that has happened. isHandled is set if the scripts see to an interruption by themselves.
-// Otherwise work is nil unless one process does the work.
+// Work is for a part whose command begins work that the signal interrupted stops. The attributes
+// tell whether that has happened. isHandled is set if the scripts see to an interruption by
+// themselves. Otherwise work is nil unless one process does the work.
 func (a *Attention) Work[T any](
 	command *Member, interrupted Signal[T], attributes ...string,
 ) (work *Work, isHandled bool) {

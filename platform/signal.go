@@ -18,7 +18,8 @@ type signal struct {
 	// outdatedBy holds what KeepUntil was given, and isTrue is what KeepWhile was given.
 	outdatedBy []*signal
 	isTrue     func(*Platform) bool
-	// tellsFailure, unless nil, reports whether a record tells that the command has failed after all.
+	// tellsFailure, unless nil, reports whether a record tells that the command has failed after
+	// all.
 	tellsFailure func(it unsafe.Pointer) bool
 	// addressee is nil unless the signal is from DefineEnds.
 	addressee func(it unsafe.Pointer) Caller
@@ -106,9 +107,10 @@ func (s Signal[T]) RepeatToRules(p *Platform, it T) {
 	}
 }
 
-// Keep is for a signal that brings news which stay true, as a message does. A process that names the
-// signal keeps each occurrence that comes during another wait, until a wait takes it. The signals of
-// EndsWith are kept in this way. Any other signal ends only the waits that are under way.
+// Keep is for a signal that brings news which stay true, as a message does. A process that names
+// the signal keeps each occurrence that comes during another wait, until a wait takes it. The
+// signals of EndsWith are kept in this way. Any other signal ends only the waits that are under
+// way.
 func (s Signal[T]) Keep() { s.s.keeping = keepsAll }
 
 // KeepUntil is like Keep, but a process keeps only the latest occurrence, and drops it at the
@@ -140,8 +142,8 @@ func (s Signal[T]) Heard(t Template) bool {
 		s.s.listeners[t-1][0].rank < overhearRank
 }
 
-// FailsIf is for the signal done of EndsWith. A wait for the command is false if the signal's record
-// passes the test. Rules, and waits for the signal itself, hear the signal as usual.
+// FailsIf is for the signal done of EndsWith. A wait for the command is false if the signal's
+// record passes the test. Rules, and waits for the signal itself, hear the signal as usual.
 func (s Signal[T]) FailsIf(test func(it *T) bool) {
 	s.s.tellsFailure = func(it unsafe.Pointer) bool { return test((*T)(it)) }
 }

@@ -51,8 +51,8 @@ func (t *template) processOf(r *rule) *process {
 	return firstWith(t.processes, func(pr *process) bool { return pr.rule == r })
 }
 
-// isActedOn reports whether a script other than a process, which may be nil, names one of the events
-// or attributes that pass the tests. A rule that only records statistics does not count.
+// isActedOn reports whether a script other than a process, which may be nil, names one of the
+// events or attributes that pass the tests. A rule that only records statistics does not count.
 func (a *Attention) isActedOn(except *process, event func(*signal) bool, attribute func(string) bool) bool {
 	reads := func(r *rule) bool {
 		return slices.ContainsFunc(a.readings, func(o attributeReading) bool { return o.by == r && attribute(o.name) })
@@ -65,16 +65,17 @@ func (a *Attention) isActedOn(except *process, event func(*signal) bool, attribu
 	return slices.ContainsFunc(t.rules, ruleActs) || slices.ContainsFunc(t.processes, processActs)
 }
 
-// namesPart reports whether the wait is for an event or a command of a part, or for a condition on it.
+// namesPart reports whether the wait is for an event or a command of a part, or for a condition on
+// it.
 func (w *processWait) namesPart(s *Slot) bool {
 	return slices.ContainsFunc(w.causes, func(c cause) bool {
 		return c.slot == s || slices.Contains(s.signals, c.event) || slices.Contains(c.reads, s.name)
 	})
 }
 
-// Unawaited stands for the calls of a command that processes give without a wait, and of whose end no
-// script can learn. That is harmless as long as the command is carried out at once. Otherwise the
-// part fails the run, since the process would go on as if it had been.
+// Unawaited stands for the calls of a command that processes give without a wait, and of whose end
+// no script can learn. That is harmless as long as the command is carried out at once. Otherwise
+// the part fails the run, since the process would go on as if it had been.
 type Unawaited struct {
 	calls []*commandCall
 	what  string
@@ -148,8 +149,8 @@ func (call *commandCall) isPassedAt(w *processWait) bool {
 	return w.Number > call.nextWait && !w.namesPart(call.member.slot)
 }
 
-// IsLeft reports whether the process has ended with remove(). It is for the signal removed. u may be
-// nil.
+// IsLeft reports whether the process has ended with remove(). It is for the signal removed. u may
+// be nil.
 func (u *Unawaited) IsLeft(p *Platform) bool {
 	return u != nil && slices.ContainsFunc(u.calls, func(call *commandCall) bool {
 		return call.process.script.Removes && call.process.current(p) == nil
