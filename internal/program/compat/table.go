@@ -43,7 +43,7 @@ func since14() []correction {
 		row(v15, "stores that are full or empty, and the movers that they supply", "store"),
 		row(v15, "conditions on contacts, bearings and coordinates",
 			"condition", "setting over time", "setting after events"),
-		row(v15, "the fields of missing contacts", "watcher", "tracker", "kalman"),
+		row(v15, "the fields of missing contacts", "sensor", "watcher", "tracker", "kalman"),
 		row(v15, "events that come while a process waits for others", "wait for an event"),
 		row(v15, "times of day after a start that is not at midnight", "start after midnight"),
 		row(v15, "the phase of rules with at and every on platforms that start late",
