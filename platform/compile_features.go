@@ -18,7 +18,6 @@ func (c *compiler) reportFeatures() {
 	c.usesIf(w.earth, feature.Earth)
 	c.usesIf(!w.earth, feature.Plane)
 	c.usesIf(w.instant, feature.NoLookahead)
-	c.usesIf(!w.instant, feature.SomeLookahead)
 	c.usesIf(!w.instant && w.lookahead < defaultLookahead, feature.ShortLookahead)
 	c.usesIf(!c.doc.Section("lookahead").Exists(), feature.DefaultLookahead)
 	c.usesIf(c.stops, feature.Stop)

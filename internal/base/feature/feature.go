@@ -45,9 +45,7 @@ const (
 	// EndlessWait is a period or a delay that may change to or from inf.
 	EndlessWait = "length that may be inf"
 
-	// NoLookahead is a lookahead of 0, and SomeLookahead any other. ShortLookahead is such a one below
-	// the usual one.
-	SomeLookahead  = "lookahead above 0"
+	// NoLookahead is a lookahead of 0, and ShortLookahead any other below the usual one.
 	NoLookahead    = "lookahead 0"
 	ShortLookahead = "short lookahead"
 	// DefaultLookahead is reported by a scenario without the key lookahead.
@@ -66,6 +64,8 @@ const (
 	Comparison = "comparison"
 	// Arithmetic is a sum, a difference, a remainder, or a product or quotient without a unit.
 	Arithmetic = "arithmetic"
+	// Direction is a course or a bearing.
+	Direction = "course or bearing"
 	// Lookup is the use of a table as a function.
 	Lookup = "lookup"
 )

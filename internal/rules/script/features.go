@@ -14,7 +14,8 @@ func (c *Compiler) uses(name string) {
 	}
 }
 
-// noteFeatures notes the loops of a script, and the functions that it calls.
+// noteFeatures notes the loops of a script, the directions that it reads, and the functions that it
+// calls.
 func (c *Compiler) noteFeatures(root syntax.Node) {
 	syntax.Walk(root, func(n syntax.Node) bool {
 		switch n := n.(type) {
@@ -22,6 +23,10 @@ func (c *Compiler) noteFeatures(root syntax.Node) {
 			c.uses(feature.While)
 			c.noteFeatures(&syntax.IfStmt{Cond: n.Cond, True: n.Body})
 			return false
+		case *syntax.Ident:
+			if n.Name == "course" || n.Name == "bearing" {
+				c.uses(feature.Direction)
+			}
 		case *syntax.CallExpr:
 			if function, isNamed := n.Fn.(*syntax.Ident); isNamed {
 				c.uses(function.Name + "()")
