@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -22,6 +23,8 @@ func (m *Mapping) noteNewField(at place, id typeID) {
 	hasDefaults := m.hasDefaults(at, id)
 	at, isOfAgent := at.ofAgent()
 	switch {
+	case (hasDefault || hasDefaults) && strings.HasPrefix(at.path, UndigestedField):
+		m.differsUndigested = true
 	case hasDefault && text != "":
 		m.change("%s has the new field %s, which starts from %s", at.owner, at.path, text)
 	case hasDefault:

@@ -222,7 +222,7 @@ func (m *Mapping) noteMissingField(at place, f *branch) {
 		m.unread = append(m.unread, at.stored)
 	case m.isRead(at):
 	case strings.HasPrefix(at.stored, UndigestedField): // no event depends on it
-		m.dropsUndigested = true
+		m.differsUndigested = true
 	case m.edits.IsDropped(at.name()), m.edits.IsDropped(agent.name()):
 		m.change("%v is dropped", at)
 	case isOfAgent:

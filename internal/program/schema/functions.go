@@ -96,7 +96,7 @@ func (m *Mapping) adopt(other *Mapping, c *conversion) {
 	m.changes = append(m.changes, other.changes...)
 	m.reasons = append(m.reasons, other.reasons...)
 	m.reordered = append(m.reordered, other.reordered...)
-	m.dropsUndigested = m.dropsUndigested || other.dropsUndigested
+	m.differsUndigested = m.differsUndigested || other.differsUndigested
 	c.open = append(c.open, other.open...)
 	if c.sources != nil {
 		for path, between := range other.sources {

@@ -45,8 +45,8 @@ type Mapping struct {
 	isNewTile []bool
 	// newInitial holds the new types of event that setup schedules.
 	newInitial map[uint16]bool
-	// dropsUndigested is set if a stored field that digests leave out is missing.
-	dropsUndigested bool
+	// differsUndigested is set if a field that digests leave out is missing or new.
+	differsUndigested bool
 }
 
 // Kind converts the number of a kind.

@@ -245,6 +245,21 @@ func TestOnlyTheFieldsThatSimnodeAddsMayStartFromZero(t *testing.T) {
 	}
 }
 
+func TestAFieldThatDigestsLeaveOutMayBeNew(t *testing.T) {
+	type counts struct {
+		Lost int64 `default:""`
+	}
+	before := kindOf("ward", struct{ Cured int }{})
+	after := kindOf("ward", struct {
+		Cured       int
+		_undigested counts
+	}{_undigested: counts{Lost: 1}})
+	m, err := Match(afterStoring(t, Of(programOf(t, before))), Of(programOf(t, after)))
+	if err != nil || !m.DiffersUndigested() || m.changes != nil {
+		t.Errorf("got the mapping %+v and the error %v", m, err)
+	}
+}
+
 func TestAFieldThatDigestsLeaveOutMayBeMissing(t *testing.T) {
 	type counts struct{ Lost int64 }
 	before := kindOf("ward", struct {
@@ -253,7 +268,7 @@ func TestAFieldThatDigestsLeaveOutMayBeMissing(t *testing.T) {
 	}{_undigested: counts{Lost: 1}})
 	after := kindOf("ward", struct{ Cured int }{})
 	m, err := Match(afterStoring(t, Of(programOf(t, before))), Of(programOf(t, after)))
-	if err != nil || !m.DropsUndigested() || m.changes != nil {
+	if err != nil || !m.DiffersUndigested() || m.changes != nil {
 		t.Errorf("got the mapping %+v and the error %v", m, err)
 	}
 }

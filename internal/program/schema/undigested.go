@@ -41,6 +41,6 @@ func (m *Mapping) StoredUndigestedBytes() []int {
 	return sizes
 }
 
-// DropsUndigested reports whether the program lacks a stored field that digests leave out. That is
-// no edit of the model. m may be nil.
-func (m *Mapping) DropsUndigested() bool { return m != nil && m.dropsUndigested }
+// DiffersUndigested reports whether a field that digests leave out is missing or new. That is no
+// edit of the model. m may be nil.
+func (m *Mapping) DiffersUndigested() bool { return m != nil && m.differsUndigested }

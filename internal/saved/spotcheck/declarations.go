@@ -61,7 +61,7 @@ func (d *Declarations) editsTo(now *Declarations) ([]string, error) {
 		return nil, err
 	}
 	edits, err := schema.Compare(&before, now.own)
-	if err == nil && len(edits) == 0 && !before.Equal(now.own) && !d.mappingTo(now).DropsUndigested() {
+	if err == nil && len(edits) == 0 && !before.Equal(now.own) && !d.mappingTo(now).DiffersUndigested() {
 		edits = []string{"details of its declarations differ"}
 	}
 	return edits, err
