@@ -6,10 +6,10 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// With a lookahead, the engine orders simultaneous events by the IDs of their senders, and the ID of
-// a spawned platform is a hash. So a platform with a queue holds back what spawned platforms send it
-// until all events of the instant have arrived, and then handles them in the order of their senders'
-// births. With lookahead 0 the engine keeps that order itself; see birth.go.
+// With a lookahead, the engine orders simultaneous events by the IDs of their senders, and the ID
+// of a spawned platform is a hash. So a platform with a queue holds back what spawned platforms
+// send it until all events of the instant have arrived, and then handles them in the order of their
+// senders' births. With lookahead 0 the engine keeps that order itself; see birth.go.
 
 // Arrival is an event of the class sim.Interaction from one platform to another. A platform with a
 // queue handles the simultaneous ones of listed senders first, and then those of spawned senders in

@@ -83,7 +83,8 @@ func (t *template) takeNotices() {
 	n.look = defineEvent(c, t.name+".look", sim.State, func(p *Platform, _ sim.None) {
 		*n.reader.Of(p) = newsReader{IsInformed: p.Now() >= sim.Time(p.world.leastDelay)}
 	})
-	// A notice only schedules the look, so that readers act in their own order, not in that of the roll.
+	// A notice only schedules the look, so that readers act in their own order, not in that of the
+	// roll.
 	n.notice = sim.DefineEvent[sim.None](c.builder, t.name+".notice", sim.Interaction)
 	c.deferred.handlers = append(c.deferred.handlers, func(receiver *template) {
 		if receiver != t {
@@ -109,8 +110,8 @@ func postedReads(sightings []sighting) (reads []postedRead) {
 	return reads
 }
 
-// followPostings subscribes to the postings that a condition reads. The condition that it returns is
-// false until they have their first values. Otherwise every shelf would seem empty at the start.
+// followPostings subscribes to the postings that a condition reads. The condition that it returns
+// is false until they have their first values. Otherwise every shelf would seem empty at the start.
 func (t *template) followPostings(condition *script.Expr, sightings []sighting) *script.Expr {
 	reads := postedReads(sightings)
 	for _, read := range reads {
@@ -126,8 +127,8 @@ func (t *template) followPostings(condition *script.Expr, sightings []sighting) 
 	return &informed
 }
 
-// followsPostings reports whether the value that is being compiled would hear of a posting's changes,
-// if it needs to.
+// followsPostings reports whether the value that is being compiled would hear of a posting's
+// changes, if it needs to.
 func (s *scope) followsPostings() bool {
 	c := s.compiler
 	if ins := c.settingInputs; ins != nil {

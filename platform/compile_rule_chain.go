@@ -202,7 +202,8 @@ func (ch *chain) leadingTo(ends []*link) []*link {
 	return path
 }
 
-// goesOnWith reports whether a command of the script makes a late change, or sets off more of a path.
+// goesOnWith reports whether a command of the script makes a late change, or sets off more of a
+// path.
 func (l *link) goesOnWith(u command, path []*link) bool {
 	leadsOn := func(s step) bool { return s.by == u && slices.Contains(path, s.to) }
 	isFollowed := func(c *LateChange) bool { return c.isFollowedBy(l.chain.links[0].rule) }
@@ -223,8 +224,8 @@ func (l *link) mayActRepeatedly(path []*link) bool {
 	return hasSeveral || slices.ContainsFunc(onward, isLooped) || l.rule.repeats() || l.setsItselfOff(path)
 }
 
-// setsItselfOff reports whether the rules of one template lead from the link back to it, by the ends
-// of commands that they give.
+// setsItselfOff reports whether the rules of one template lead from the link back to it, by the
+// ends of commands that they give.
 func (l *link) setsItselfOff(path []*link) bool {
 	reached := []*link{l}
 	for i := 0; i < len(reached); i++ {
@@ -246,8 +247,8 @@ func (l *link) triggeredBy(u command) bool {
 	return slices.ContainsFunc(u.signals(), func(s *signal) bool { return slices.Contains(l.rule.triggers, s) })
 }
 
-// sharedAnswer returns a type of message that brings a path back to the link, if a script that is no
-// part of the chain sends that type too. Otherwise it returns nil.
+// sharedAnswer returns a type of message that brings a path back to the link, if a script that is
+// no part of the chain sends that type too. Otherwise it returns nil.
 func (l *link) sharedAnswer(path []*link) *MessageType {
 	for _, from := range path {
 		for _, s := range from.next {

@@ -11,12 +11,12 @@ import (
 // where each customer spawns the next.
 const generations = 3
 
-// pedigree orders spawned platforms without a count that all regions would have to share: by the time
-// of their birth, then as their parents, and last as one parent has spawned them. It is zero for a
-// listed platform.
+// pedigree orders spawned platforms without a count that all regions would have to share: by the
+// time of their birth, then as their parents, and last as one parent has spawned them. It is zero
+// for a listed platform.
 type pedigree struct {
-	// Born and Number start with the platform itself, and go on with its ancestors. Number counts the
-	// children of one parent from 1.
+	// Born and Number start with the platform itself, and go on with its ancestors. Number counts
+	// the children of one parent from 1.
 	Born   [generations]sim.Time
 	Number [generations]uint64
 	// Root is the listed ancestor, or else the nearest ancestor that Born has no room for.

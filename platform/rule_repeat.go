@@ -9,11 +9,12 @@ import (
 )
 
 // A when rule runs again if its action, or the work that the action has begun, has changed what its
-// condition reads, and the condition is still true. For that, the rule is rearmed: it forgets that its
-// condition has been true, so that the next test of the conditions finds it to have become true.
+// condition reads, and the condition is still true. For that, the rule is rearmed: it forgets that
+// its condition has been true, so that the next test of the conditions finds it to have become
+// true.
 //
-// The compiler finds the scripts that the work consists of (compile_rule_chain.go). The run compares
-// what the condition reads before and after each of them, so other changes do not count.
+// The compiler finds the scripts that the work consists of (compile_rule_chain.go). The run
+// compares what the condition reads before and after each of them, so other changes do not count.
 
 // maxRepeats limits how often the rules of a platform run again in one event.
 const maxRepeats = 100_000

@@ -10,7 +10,8 @@ import (
 
 // This file declares the events and states of arrival.go.
 
-// HasQueue declares that the order in which requests and messages reach the part's platform matters.
+// HasQueue declares that the order in which requests and messages reach the part's platform
+// matters.
 func (s *Slot) HasQueue() { s.template.ties.hasQueue = true }
 
 // JoinsQueues declares that the part sends an Arrival, or an Exchange from DefineRequest.

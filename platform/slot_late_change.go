@@ -58,8 +58,8 @@ type changeFollower struct {
 }
 
 // DefineLateChange declares that a command changes the numbers of the part with a name. Effects has
-// 1 for each attribute that the change raises, and -1 for each that it lowers. With nil, it may change
-// any attribute either way.
+// 1 for each attribute that the change raises, and -1 for each that it lowers. With nil, it may
+// change any attribute either way.
 func DefineLateChange(part string, command *Member, effects map[string]float64) *LateChange {
 	s := command.slot
 	name := fmt.Sprint(s, ".", command.name, "-", len(command.lateChanges)+1)
