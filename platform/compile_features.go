@@ -46,6 +46,7 @@ func (t *template) reportFeatures() {
 	for _, pr := range t.processes {
 		c.builder.Uses(feature.Process)
 		c.usesIf(pr.awaitsEvent(func(*signal) bool { return true }), feature.EventWait)
+		c.usesIf(pr.works != nil, feature.PausingWork)
 	}
 	for _, s := range t.slots {
 		s.reportFeatures()

@@ -5,6 +5,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"github.com/simnode/simnode/internal/rules/script"
 )
 
 // This file gives a process the trays of its inbox.
@@ -52,7 +54,7 @@ func (pr *process) addTray(t *template, name string, event *signal) *tray {
 	}
 	for _, w := range pr.waits {
 		for _, i := range w.events {
-			if w.causes[i].event == event {
+			if w.causes[i].event == event && !w.causes[i].isForCommandUnderWay() {
 				w.causes[i].tray = kept
 				pr.countTaker(kept, w)
 			}
@@ -60,6 +62,22 @@ func (pr *process) addTray(t *template, name string, event *signal) *tray {
 	}
 	pr.inbox = append(pr.inbox, kept)
 	return kept
+}
+
+// noteGuards must run while the wait is compiled.
+func (w *processWait) noteGuards(t *template) {
+	for _, i := range w.events {
+		name, _ := w.Name(i)
+		part, _, _ := strings.Cut(name, ".")
+		readsPart := func(test script.Test) bool { return slices.Contains(test.Names, part) }
+		w.causes[i].isGuarded = slices.ContainsFunc(t.compiler.scripts.Tests, readsPart)
+	}
+}
+
+// isForCommandUnderWay reports whether the cause is as in "if saw.loaded: wait(saw.done)". The
+// process has just looked at the part, so the end of an earlier command is not what it means.
+func (c *cause) isForCommandUnderWay() bool {
+	return c.isGuarded && c.event.ends == endsInSuccess && c.event.keeping == keepsAll
 }
 
 // countTaker counts a wait for the tray's event at each wait from which the process can get there.

@@ -11,6 +11,7 @@ import (
 
 // reviewCommands reports the commands in a wait that act differently than the script suggests.
 func (pr *process) reviewCommands(t *template, w *processWait) {
+	w.noteGuards(t)
 	var commands []int
 	for i, c := range w.causes {
 		if c.ending == nil {

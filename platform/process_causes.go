@@ -20,6 +20,8 @@ type cause struct {
 	own *ownCommand
 	// tray is nil unless the process keeps the event.
 	tray *tray
+	// isGuarded is set if the wait for the event is within an if that reads the event's part.
+	isGuarded bool
 	// reads holds the names in the condition.
 	reads []string
 	// mayGoOn is set if the next wait of the process may be for the same command.

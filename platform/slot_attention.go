@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/rules/script"
 )
 
@@ -94,6 +95,7 @@ func (a *Attention) Unawaited(command *Member, counts func(Use) bool) *Unawaited
 	if calls == nil {
 		return nil
 	}
+	a.slot.compiler.builder.Uses(feature.Unawaited)
 	return &Unawaited{calls: calls}
 }
 

@@ -24,6 +24,7 @@ func TestAWaitTakesWhatCameDuringAnEarlierOne(t *testing.T) {
 		{"one that a rule hears too", "{on: link.ping, do: n += 1}", "wait(15 s); wait(link.ping)" + stamp, 15},
 		{"the order of two events", pieces, "wait(15 s)\nwhile not wait(link.ping, saw.done): n += 1\nobserve(x, n * 1 s)", 2},
 		{"the work of a rule", pieces, "wait(5 s)\nfor i in range(3): wait(saw.done)\nobserve(x, now)", 12},
+		{"the piece under way", pieces, "wait(11.5 s)\nif saw.loaded: wait(saw.done)\nobserve(x, now)", 12},
 		{"not for its own work", pieces, "wait(5 s); saw.work(2 s); wait(saw.done)" + stamp, 7},
 		{"not its own work again", pieces, "wait(5 s); wait(saw.work(2 s)); wait(saw.done)" + stamp, 12},
 		{"a grant that holds", "{at: 1 s, do: turn.request()}", "wait(5 s); wait(turn.granted)" + stamp, 5},

@@ -42,6 +42,10 @@ const (
 	HeldArrivals = "held arrivals"
 	// EventWait is a process's wait for an event, rather than for a command or a duration.
 	EventWait = "wait for an event"
+	// PausingWork is a process whose work a resource can interrupt.
+	PausingWork = "work that pauses"
+	// Unawaited is a command of a process whose end no script follows.
+	Unawaited = "command without a wait"
 	// EndlessWait is a period or a delay that may change to or from inf.
 	EndlessWait = "length that may be inf"
 

@@ -47,6 +47,8 @@ func since14() []correction {
 		row(v15, "contacts before the first look", "watcher"),
 		row(v15, "courses and bearings that are due north", "course or bearing"),
 		row(v15, "events that come while a process waits for others", "wait for an event"),
+		row(v15, "the work of a process that has lost its resource", "work that pauses"),
+		row(v15, "commands that a process gives without a wait", "command without a wait"),
 		row(v15, "times of day after a start that is not at midnight", "start after midnight"),
 		row(v15, "the phase of rules with at and every on platforms that start late",
 			"at + every + spawn", "at + every + table of tracks"),
