@@ -37,7 +37,7 @@ func (t *template) attributes() []sim.Computed[core] {
 	for _, c := range t.carries {
 		aboard := func(f *script.Frame) float64 { return float64(*c.aboard(platformOf(f))) }
 		l.add("aboard("+t.world.TemplateName(c.of)+")",
-			&script.Expr{Type: plainType(), Number: aboard}, started)
+			&script.Expr{Type: plainType(), Steady: true, Number: aboard}, started)
 	}
 	for _, s := range slices.Concat(t.slots, t.compiler.services.slots) {
 		if s.template != t && (t.slot(s.name) != nil || t.variable(s.name) != nil) {
@@ -107,7 +107,7 @@ func (l *attributeList) addWithDoc(name, doc string, e *script.Expr, has func(*c
 func (l *attributeList) add(name string, e *script.Expr, has func(*core) bool) {
 	first := len(l.list)
 	l.addValues(name, e, has)
-	if !e.Drifts || e.Type.Kind == script.Record || e.Type.Kind == script.Position { // each part of it says how it drifts
+	if !e.Drifts() || e.Type.Kind == script.Record || e.Type.Kind == script.Position { // each part of it says how it drifts
 		return
 	}
 	search := script.Crossing(e)

@@ -129,7 +129,7 @@ func (s *scope) aboard(c *script.Call) *script.Expr {
 	s.compiler.noteInput(settingInput{name: "the platforms aboard"})
 	c.Takes("template")
 	cargo, _ := s.carried(c, s.templateArgument(c))
-	return &script.Expr{Type: plainType(), Number: func(f *script.Frame) float64 {
+	return &script.Expr{Type: plainType(), Steady: true, Number: func(f *script.Frame) float64 {
 		return float64(*cargo.aboard(platformOf(f)))
 	}}
 }

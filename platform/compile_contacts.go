@@ -258,7 +258,7 @@ func (s *sighted) relative(
 		if user, ok := in.(*scope); ok && user.template != nil && user.template.canMove() && !record.IsIt() {
 			e.DriftsWith(record, user.compiler.ownPosition())
 		}
-		if !e.Drifts || (record.Drifts && record.Keeps == nil) {
+		if !e.Drifts() || (record.Drifts() && record.Keeps == nil) {
 			return e
 		}
 		e.Forecast = s.forecast(record, e, func(f *script.Frame, motions pair) script.Curve {

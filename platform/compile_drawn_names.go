@@ -88,7 +88,7 @@ func (s *scope) namedPosition(text *script.Expr, at script.Place) *script.Expr {
 	field := script.Field{Type: textType()}
 	memory := c.scripts.Reserve(1)
 	keep := field.Store(memory, text)
-	kept := field.Load(memory)
+	kept := field.LoadSteady(memory)
 	otherwise := func(f *script.Frame) sim.Vec {
 		at.Fail(f, "there is no place named %q: correct the table or the text", w.String(Text(kept.Handle(f))))
 		return sim.Vec{}
@@ -97,13 +97,16 @@ func (s *scope) namedPosition(text *script.Expr, at script.Place) *script.Expr {
 		otherwise = s.positionOf(s.namedItem(kept, platformType(), at), at).Vec
 	}
 	places := c.itemsByName(positionType())
-	e := &script.Expr{Type: positionType(), Drifts: hasPlatforms, Vec: func(f *script.Frame) sim.Vec {
+	e := &script.Expr{Type: positionType(), Vec: func(f *script.Frame) sim.Vec {
 		keep(f)
 		if place := places[Text(kept.Handle(f))]; place != nil {
 			return place.Vec(nil)
 		}
 		return otherwise(f)
 	}}
+	if hasPlatforms { // they may move
+		return e
+	}
 	return e.From(text)
 }
 

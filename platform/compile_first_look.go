@@ -58,12 +58,12 @@ func (t *template) afterFirstLook(condition script.Reading, sightings []sighting
 		switch {
 		case isBlind(f) && plain.Bool(f):
 			return sim.Time(world.lookahead + 1)
-		case plain.Drifts:
+		case plain.Drifts():
 			return plain.Next(f)
 		}
 		return sim.Never
 	}
-	return &script.Expr{Type: plain.Type, Drifts: true, Bool: withoutExpected(holds), Next: withoutExpected(next)}
+	return &script.Expr{Type: plain.Type, Bool: withoutExpected(holds), Next: withoutExpected(next)}
 }
 
 // withoutExpected hides Watch.Expected from a condition, whose rule should get the true motions.

@@ -189,7 +189,7 @@ func (s *scope) inside(call *script.Call) *script.Expr {
 	if call.Decides(at) {
 		e.Bool = func(f *script.Frame) bool { return w.tracedContains(f, Area(area.Handle(f)), at.Vec(f)) }
 	}
-	if at.Path != nil && !area.Drifts {
+	if at.Path != nil && !area.Drifts() {
 		e.Next = func(f *script.Frame) sim.Time {
 			m, until := at.Path(f)
 			if isUnknown(m.From) {
@@ -206,7 +206,7 @@ func (s *scope) anywhere(c *script.Call) *script.Expr {
 	c.Draws()
 	w := s.compiler.world
 	area := c.Arg("area", script.HandleOf(areaName)).Handle
-	return &script.Expr{Type: positionType(), Vec: func(f *script.Frame) sim.Vec {
+	return &script.Expr{Type: positionType(), Steady: true, Vec: func(f *script.Frame) sim.Vec {
 		at, ok := w.Anywhere(Area(area(f)), f.Rand)
 		if !ok {
 			c.Fail(f, "%s", tooThin)
@@ -307,7 +307,7 @@ func (s *scope) known(c *script.Call) *script.Expr {
 	if hasValue := e.Bool; value.Absent != nil {
 		e.Bool = func(f *script.Frame) bool { return !value.Absent(f) && hasValue(f) }
 	}
-	if value.Drifts {
+	if value.Drifts() {
 		e.Next = script.NextJump(value)
 	}
 	return e.From(value)

@@ -39,9 +39,8 @@ func (s *scope) watcherOf(of *script.Expr, radius float64) *watcher {
 // the time until which no other change comes, or nil if that is not known.
 func (s *scope) follow(e, of *script.Expr) func(*script.Frame) sim.Time {
 	v := s.watcherOf(of, math.Inf(1))
-	e.Drifts = true
 	e.OnAwait = slices.Concat(e.OnAwait, of.OnAwait, []func(){sync.OnceFunc(func() { addWatcher(v) })})
-	if of.Drifts && of.Next == nil {
+	if of.Drifts() && of.Next == nil {
 		return nil
 	}
 	return earlier(func(f *script.Frame) sim.Time { return v.nextReview(f.Now, platformOf(f).core.Shown) }, of.Next)
@@ -176,7 +175,7 @@ func (s *scope) distance(call *script.Call) *script.Expr {
 		return script.Failed()
 	}
 	// Only a comparison with a level can do without news from the other at any distance.
-	isKnown := !b.expr.Drifts || (b.expr.Next != nil && b.expr.OnAwait == nil)
+	isKnown := !b.expr.Drifts() || (b.expr.Next != nil && b.expr.OnAwait == nil)
 	if c.ownPositions[a.expr] && isKnown {
 		e.Cross = func(highest float64) func(*script.Frame, float64) sim.Time {
 			return s.crossing(b, highest)
@@ -237,7 +236,7 @@ func (s *scope) crossing(to end, highest float64) func(*script.Frame, float64) s
 		if v != nil {
 			next = min(next, v.nextReview(f.Now, p.core.Shown))
 		}
-		if to.expr.Drifts {
+		if to.expr.Drifts() {
 			next = min(next, to.expr.Next(f))
 		}
 		return next

@@ -24,7 +24,7 @@ func (vc *valueCompiler) blankMessage(node scenario.Node) *script.Expr {
 	t := vc.declaredType(node.Get("message"))
 	if m := vc.compiler.messages.ofType(t); m != nil {
 		blank := &Message{Type: uint64(m.index)}
-		return &script.Expr{Type: t, Record: func(*script.Frame) unsafe.Pointer {
+		return &script.Expr{Type: t, Steady: true, Record: func(*script.Frame) unsafe.Pointer {
 			return unsafe.Pointer(blank)
 		}}
 	} else if t.Kind != script.Invalid {

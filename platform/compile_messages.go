@@ -123,12 +123,14 @@ func (t *MessageType) compile(c *script.Call) *script.Expr {
 	t.made = append(t.made, c.Place)
 	memory := c.Reserve(int(t.layout.Size / 8))
 	var stores []func(*script.Frame)
+	isSteady := true
 	for _, f := range fields {
 		if value := c.Arg(f.Name, f.Type); value.OK() && value.Type == f.Type {
 			stores = append(stores, f.Store(memory, value))
+			isSteady = isSteady && !value.Drifts()
 		}
 	}
-	return &script.Expr{Type: script.Type{Kind: script.Record, Layout: t.layout},
+	return &script.Expr{Type: script.Type{Kind: script.Record, Layout: t.layout}, Steady: isSteady,
 		Record: func(f *script.Frame) unsafe.Pointer {
 			m := (*Message)(memory(f))
 			m.Type = uint64(t.index)

@@ -265,12 +265,12 @@ func (pr *process) listen(t *template) {
 // watchConditions has the conditions of the current wait tested like that of a rule. The rule has no
 // bit, so it fires whenever its condition holds.
 func (pr *process) watchConditions(t *template) {
-	when := &script.Expr{Type: boolType(), Bool: pr.conditionHolds, Next: pr.nextChange}
+	when := &script.Expr{Type: boolType(), Steady: true, Bool: pr.conditionHolds, Next: pr.nextChange}
 	hasConditions := false
 	for _, w := range pr.waits {
 		for _, i := range w.conditions {
 			hasConditions = true
-			when.Drifts = when.Drifts || w.causes[i].condition.Drifts
+			when.Steady = when.Steady && !w.causes[i].condition.Drifts()
 		}
 	}
 	if !hasConditions {

@@ -37,13 +37,13 @@ func (r *rule) compileRate(t *template) {
 	}
 	_, highest := rate.Range()
 	r.when = script.ConstantBool(false)
-	isStepped := rate.Drifts && rate.Next != nil && math.IsInf(highest, 1)
+	isStepped := rate.Drifts() && rate.Next != nil && math.IsInf(highest, 1)
 	switch {
 	case isStepped: // each step gets an event
 		rate.Await()
-		r.when = &script.Expr{Type: boolType(), Bool: r.when.Bool, Drifts: true, Next: rate.Next}
+		r.when = &script.Expr{Type: boolType(), Bool: r.when.Bool, Next: rate.Next}
 		highest = 0
-	case !rate.Drifts:
+	case !rate.Drifts():
 		highest = 0 // a rate that only events change is its own ceiling
 	case math.IsInf(highest, 1):
 		highest = 0
@@ -59,7 +59,7 @@ func (r *rule) compileRate(t *template) {
 			r.fire(p)
 		}
 	})
-	isFixed, ceiling := rate.Clocked && rate.Drifts && !isStepped, highest
+	isFixed, ceiling := rate.Clocked && rate.Drifts() && !isStepped, highest
 	if rate.Const {
 		isFixed, ceiling = true, rate.Number(nil)
 	}

@@ -55,7 +55,7 @@ type resultUses struct {
 const warmUpName = "warm_up"
 
 func (g numericResult) expr() *script.Expr {
-	return &script.Expr{Type: g.typ, Number: func(f *script.Frame) float64 {
+	return &script.Expr{Type: g.typ, Steady: true, Number: func(f *script.Frame) float64 {
 		return g.of((*sim.Final)(f.Self))
 	}}
 }
@@ -254,7 +254,7 @@ func (out *outputs) readResult(node scenario.Node, uses *resultUses) (value *scr
 	}
 	base := value.Number
 	divisor, _ := size.Float64()
-	return &script.Expr{Type: value.Type, Powers: value.Powers,
+	return &script.Expr{Type: value.Type, Powers: value.Powers, Steady: true,
 		Number: func(f *script.Frame) float64 { return base(f) / divisor }}, unit
 }
 

@@ -51,7 +51,7 @@ func (t *template) changedTest(first, second *rule) string {
 // valueAfter returns the value of a test that a change alone decides, as stage = 2 does stage == 1.
 func (t *template) valueAfter(change script.Change, test script.Reading) (is, known bool) {
 	isOther := func(name string) bool { return name != change.Name && t.owns(name) }
-	if change.Set == nil || !test.OK() || test.NeedsEvent() || test.Drifts ||
+	if change.Set == nil || !test.OK() || test.NeedsEvent() || test.Drifts() ||
 		!slices.Contains(test.Names, change.Name) || slices.ContainsFunc(test.Names, isOther) {
 		return false, false
 	}

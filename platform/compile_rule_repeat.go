@@ -88,7 +88,7 @@ func (r *rule) findRepetition(t *template) {
 	f.state = State[sequel]{t, t.addField("sequel", reflect.TypeFor[sequel]())}
 	f.follow(work.leadingTo(writers))
 	// It comes last, so that it sees the work that other conditions begin.
-	t.conditions = append(t.conditions, &rule{when: &script.Expr{Type: boolType(), Bool: f.hasEnded}, fire: f.conclude})
+	t.conditions = append(t.conditions, &rule{when: &script.Expr{Type: boolType(), Steady: true, Bool: f.hasEnded}, fire: f.conclude})
 }
 
 // counts reports whether a change of an amount by a script lets the rule run again. What other scripts

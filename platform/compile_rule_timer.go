@@ -26,7 +26,7 @@ func (r *rule) compileTimer(t *template) {
 func (r *rule) compileEvery(t *template, node scenario.Node) {
 	period := t.compileLength(node, func() *script.Expr { return t.duration(node, t.scope(), `above:"0 s"`) })
 	r.every = period.expr
-	if r.every.Exponential && r.every.Drifts {
+	if r.every.Exponential && r.every.Drifts() {
 		node.Warn(warning.Refused,
 			"give the rule a rate instead: \"rate: demand(now)\" for exponential(1 / demand(now)), or "+
 				"\"rate: min(1 / MEAN, HIGHEST)\" for exponential(MEAN)",

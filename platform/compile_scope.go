@@ -122,7 +122,7 @@ func (s *scope) own(name string) *script.Expr {
 	case name == "it" && s.it != nil:
 		return script.It(s.it)
 	case name == "it" && s.element.Kind != script.Invalid:
-		return script.Field{Type: s.element}.Load(func(f *script.Frame) unsafe.Pointer { return f.It })
+		return script.Field{Type: s.element}.LoadSteady(func(f *script.Frame) unsafe.Pointer { return f.It })
 	case s.template == nil:
 		return nil
 	}
@@ -336,7 +336,7 @@ func isOwnName(name string) bool {
 func ownAttributes() []attribute {
 	number := func(unit string, get func(p *Platform) float64) func(*compiler) *script.Expr {
 		return func(*compiler) *script.Expr {
-			return &script.Expr{Type: script.NumberOf(unit), Number: func(f *script.Frame) float64 {
+			return &script.Expr{Type: script.NumberOf(unit), Steady: true, Number: func(f *script.Frame) float64 {
 				return get(platformOf(f))
 			}}
 		}
@@ -345,6 +345,7 @@ func ownAttributes() []attribute {
 		return func(*compiler) *script.Expr {
 			return &script.Expr{
 				Type:   script.HandleOf(typeName),
+				Steady: true,
 				Handle: func(f *script.Frame) uint64 { return get(platformOf(f)) },
 			}
 		}
@@ -366,7 +367,7 @@ func ownAttributes() []attribute {
 				return roundedToNorth(p.world.Course(p.core.Motion, p.Now()))
 			})(c)
 			if c.world.earth {
-				e.Drifts = true
+				e.Steady = false
 				e.Forecast = forecastOfPath(ownPath, c.world.courseCurve)
 			}
 			return e
@@ -390,7 +391,7 @@ func ownAttributes() []attribute {
 }
 
 func (c *compiler) ownPosition() *script.Expr {
-	e := &script.Expr{Type: positionType(), Drifts: true, Path: ownPath, Vec: func(f *script.Frame) sim.Vec {
+	e := &script.Expr{Type: positionType(), Path: ownPath, Vec: func(f *script.Frame) sim.Vec {
 		return platformOf(f).Position()
 	}}
 	c.ownPositions[e] = true
@@ -400,7 +401,7 @@ func (c *compiler) ownPosition() *script.Expr {
 
 func publicHandle(typeName string, field func(*Platform) *uint32) func(*compiler) *script.Expr {
 	return func(*compiler) *script.Expr {
-		return &script.Expr{Type: script.HandleOf(typeName),
+		return &script.Expr{Type: script.HandleOf(typeName), Steady: true,
 			Handle: func(f *script.Frame) uint64 { return uint64(*field(platformOf(f))) },
 			Assign: func(value *script.Expr) func(*script.Frame) {
 				return func(f *script.Frame) {
@@ -412,7 +413,7 @@ func publicHandle(typeName string, field func(*Platform) *uint32) func(*compiler
 
 func publicNumber(field func(*Platform) *float64) func(*compiler) *script.Expr {
 	return func(*compiler) *script.Expr {
-		e := &script.Expr{Type: plainType(),
+		e := &script.Expr{Type: plainType(), Steady: true,
 			Number: func(f *script.Frame) float64 { return *field(platformOf(f)) },
 			Assign: func(value *script.Expr) func(*script.Frame) {
 				return func(f *script.Frame) {

@@ -184,7 +184,7 @@ func (s *scope) write(c *script.Call, param string, op sim.Op) *script.Expr {
 		o.writers = append(o.writers, gaugeWriter{c.Place, s.compiler.currentRule, copiesLevel})
 	}
 	if o != nil && o.function == "observe" {
-		o.noteTiming(value.Drifts)
+		o.noteTiming(value.Drifts())
 	}
 	return script.NewAction(func(f *script.Frame) {
 		x := value.Number(f)

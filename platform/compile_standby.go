@@ -39,8 +39,8 @@ func (t *template) addStandby(length Number, again func(*Platform)) *Standby {
 		}
 		c.builder.Uses(feature.EndlessWait)
 		s.state = State[standbyState]{t, t.addField("standby", reflect.TypeFor[standbyState]())}
-		changed := &script.Expr{Type: boolType(), Drifts: length.drifts(), Bool: s.hasChanged, Next: s.nextChange}
-		if changed.Drifts {
+		changed := &script.Expr{Type: boolType(), Steady: !length.drifts(), Bool: s.hasChanged, Next: s.nextChange}
+		if changed.Drifts() {
 			length.expr.Await()
 		}
 		t.needRuling()
@@ -61,7 +61,7 @@ func (t *template) compileLength(node scenario.Node, compile func() *script.Expr
 	c.scripts.HasDrawn = false
 	read := c.scripts.Read(compile)
 	inputs.names = read.Names
-	inputs.drifts = read.Drifts
+	inputs.drifts = read.Drifts()
 	inputs.draws = c.scripts.HasDrawn
 	c.settingInputs = outer
 	c.scripts.HasDrawn = outerDraws || inputs.draws
@@ -96,7 +96,7 @@ func (c *compiler) mentionsInf() bool {
 // endlessAtTimes returns the table, or the word inf, that makes a length infinite at some times of
 // the run but not at others. It returns "" if there is none.
 func (c *compiler) endlessAtTimes(length Number) string {
-	if length.inputs == nil || !length.expr.Drifts || !length.expr.Clocked || !math.IsInf(length.high, 1) {
+	if length.inputs == nil || !length.expr.Drifts() || !length.expr.Clocked || !math.IsInf(length.high, 1) {
 		return ""
 	}
 	for _, name := range length.inputs.names {

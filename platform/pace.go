@@ -115,7 +115,7 @@ func (p *Platform) failOfHaste(step sim.Duration) {
 func (p *Platform) turningConditions() string {
 	var places []string
 	for _, r := range p.template.conditions {
-		if r.when.Drifts && !r.spent(p) && r.when.Next(&p.frame) < p.Now().Add(calmStep) {
+		if r.when.Drifts() && !r.spent(p) && r.when.Next(&p.frame) < p.Now().Add(calmStep) {
 			places = append(places, fmt.Sprintf("%s: the condition in %s", r.node.Where(), r.node.Path()))
 		}
 	}

@@ -259,7 +259,7 @@ func (pr *process) nextChange(f *script.Frame) sim.Time {
 	}
 	next := sim.Never
 	for _, i := range w.conditions {
-		if condition := w.causes[i].condition; condition.Drifts {
+		if condition := w.causes[i].condition; condition.Drifts() {
 			next = min(next, condition.Next(f))
 		}
 	}

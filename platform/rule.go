@@ -107,7 +107,7 @@ func (p *Platform) awaitConditions() {
 		if r.await != nil {
 			r.await(p)
 		}
-		if r.when.Drifts && state.Spent&r.bit == 0 {
+		if r.when.Drifts() && state.Spent&r.bit == 0 {
 			next = min(next, r.when.Next(&p.frame))
 		}
 	}

@@ -59,7 +59,7 @@ func (s *Slot) Follow(setting string, value Varying, changed func(p *Platform)) 
 			s.watchSetting(n, changed)
 		}
 	})
-	return n.expr.Drifts || n.inputs.list != nil
+	return n.expr.Drifts() || n.inputs.list != nil
 }
 
 // Changes reports whether the number may change during the life of a platform, other than by
@@ -94,7 +94,7 @@ func (n Number) rate(p *Platform) float64 {
 	return n.expr.Rate(&p.frame)
 }
 
-func (n Number) stepsInTime() bool { return n.expr.Drifts && n.expr.Clocked && n.expr.Next != nil }
+func (n Number) stepsInTime() bool { return n.expr.Drifts() && n.expr.Clocked && n.expr.Next != nil }
 
 func (n Number) drifts() bool { return n.inputs.drifts && !n.inputs.standsStill() }
 
@@ -160,7 +160,7 @@ func (s *Slot) watchSetting(n Number, changed func(*Platform)) {
 	remember := func(p *Platform) { *last.Of(p) = n.sample(p) }
 	n.inputs.remember = remember
 	s.OnStart(remember)
-	differs := &script.Expr{Type: boolType(), Drifts: n.drifts() && n.expr.Next != nil}
+	differs := &script.Expr{Type: boolType(), Steady: !n.drifts() || n.expr.Next == nil}
 	differs.Bool = func(f *script.Frame) bool {
 		p := platformOf(f)
 		return !last.Of(p).leadsTo(n.sample(p))
@@ -170,7 +170,7 @@ func (s *Slot) watchSetting(n Number, changed func(*Platform)) {
 		platformOf(f).try(func(f *script.Frame) { next = n.expr.Next(f) })
 		return next
 	}
-	if differs.Drifts {
+	if differs.Drifts() {
 		n.expr.Await()
 	}
 	t.needRuling()

@@ -59,7 +59,7 @@ func (c *compiler) noteInput(input settingInput) {
 func (c *compiler) noteAttribute(name string, e *script.Expr) *script.Expr {
 	isLasting := slices.Contains([]string{"self", "parent", "name"}, name)
 	if !isLasting && !c.ownPositions[e] {
-		c.noteInput(settingInput{name: name, value: e, drifts: e.Drifts})
+		c.noteInput(settingInput{name: name, value: e, drifts: e.Drifts()})
 	}
 	return e
 }

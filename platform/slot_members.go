@@ -136,7 +136,9 @@ func (s *Slot) addMember(m *Member) *Member {
 // Platform.Now. Breakpoints call the functions of Linear and Steps without a Context too.
 func Attribute[T any](s *Slot, name, unit, doc string, get func(p *Platform) T) *Member {
 	read := func(*script.Call) *script.Expr {
-		return computed(s, unit, func(f *script.Frame) T { return get(platformOf(f)) })
+		e := computed(s, unit, func(f *script.Frame) T { return get(platformOf(f)) })
+		e.Steady = true // unless the part says otherwise; see Member.expr
+		return e
 	}
 	return s.addMember(&Member{name: name, doc: doc, result: read(nil).Type, compile: read})
 }
@@ -311,11 +313,11 @@ func (s *Slot) Uses(member string) bool {
 func (m *Member) expr() *script.Expr {
 	complete := func(c *script.Call) *script.Expr {
 		e := m.compile(c)
-		if m.keeps != nil && (!e.Drifts || e.Next != nil) {
+		if m.keeps != nil && (!e.Drifts() || e.Next != nil) {
 			e.Keeps = earlier(m.keeps, e.Next)
 		}
 		if m.drifts {
-			e.Drifts, e.Next = true, nil
+			e.Steady, e.Next = false, nil
 		}
 		if c == nil {
 			e.Rate = m.rate

@@ -185,7 +185,7 @@ func (s *scope) findPostings(read *postedRead, part, name string, at script.Plac
 
 // postedValue compiles PLATFORM.PART.NAME.
 func (s *scope) postedValue(read *postedRead, at script.Place) *script.Expr {
-	e := &script.Expr{Type: plainType(), Drifts: read.of.Drifts || !s.followsPostings()}
+	e := &script.Expr{Type: plainType(), Steady: !read.of.Drifts() && s.followsPostings()}
 	e.Number = func(f *script.Frame) float64 {
 		p, id := platformOf(f), read.of.Handle(f)
 		for _, o := range read.postings {
@@ -197,7 +197,7 @@ func (s *scope) postedValue(read *postedRead, at script.Place) *script.Expr {
 			"and is listed under platforms", p.world.handleText(platformName, id), read.postings[0].slot.name)
 		return 0
 	}
-	input := settingInput{name: "another platform", posted: read, drifts: e.Drifts}
+	input := settingInput{name: "another platform", posted: read, drifts: e.Drifts()}
 	if read.of.Const { // otherwise the value may need a record
 		input.value = e
 	}

@@ -84,7 +84,7 @@ func (s *Slot) compileSetting(node scenario.Node, in *scope, want script.Want) (
 			return e
 		}).Names
 	})
-	inputs.drifts = e.Drifts
+	inputs.drifts = e.Drifts()
 	inputs.draws = c.scripts.HasDrawn
 	c.settingInputs = outer
 	c.scripts.HasDrawn = outerDraws

@@ -389,7 +389,7 @@ func (l limit) problem(x float64, t script.Type) string {
 func (l limit) postponed(e *script.Expr, at script.Place) *script.Expr {
 	if x, _ := e.Range(); e.Const && (x < l.low || x > l.high) && at.Excuses() {
 		nearest := max(l.low, min(x, l.high))
-		return (&script.Expr{Type: e.Type, Number: e.Number}).Within(nearest, nearest)
+		return (&script.Expr{Type: e.Type, Steady: true, Number: e.Number}).Within(nearest, nearest)
 	}
 	return e
 }
@@ -413,7 +413,7 @@ func (l limit) enforce(e *script.Expr, fail func(f *script.Frame, problem string
 	}
 	// The upper limit is no bound for Highest: it is usually far too high to derive limits from.
 	low, high := e.Range()
-	tested := &script.Expr{Type: e.Type, Number: test, Drifts: e.Drifts, Memoryless: e.Memoryless}
+	tested := &script.Expr{Type: e.Type, Number: test, Steady: e.Steady, Memoryless: e.Memoryless}
 	tested.Clocked, tested.Next = e.Clocked, e.Next
 	tested.Rate = e.Rate
 	tested.RowEnds = e.RowEnds

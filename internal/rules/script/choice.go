@@ -23,7 +23,7 @@ func choice(c *Call) *Expr {
 	e := c.Arg(names[0], Type{})
 	for i, name := range names[1:] {
 		// Taking the nth value with a probability of 1/n makes all values equally likely.
-		takes := &Expr{Type: Type{Kind: Bool}, Bool: func(f *Frame) bool {
+		takes := &Expr{Type: Type{Kind: Bool}, Steady: true, Bool: func(f *Frame) bool {
 			return f.Rand.IntN(int64(i)+2) == 0
 		}}
 		e = choose(c.Place, takes, c.Arg(name, e.Type), e)
@@ -94,10 +94,10 @@ func weightedIndex(c *Call, weights []*Expr) *Expr {
 		}
 		return into
 	}
-	e := &Expr{Type: Type{Kind: Number}}
+	e := &Expr{Type: Type{Kind: Number}, Steady: true}
 	if slices.ContainsFunc(weights, (*Expr).varies) {
 		memory := c.Reserve(len(weights))
-		e.Drifts = slices.ContainsFunc(weights, func(weight *Expr) bool { return weight.Drifts })
+		e.Steady = !slices.ContainsFunc(weights, (*Expr).Drifts)
 		e.Number = func(f *Frame) float64 {
 			return float64(f.Rand.Pick(compute(f, unsafe.Slice((*float64)(memory(f)), len(weights)))))
 		}

@@ -13,7 +13,7 @@ type Clock struct{ wallclock.Clock }
 
 // Now compiles the time since the start.
 func Now() *Expr {
-	return &Expr{Type: NumberOf("s"), Drifts: true, Clocked: true,
+	return &Expr{Type: NumberOf("s"), Clocked: true,
 		Rate:   func(*Frame) float64 { return 1 },
 		Number: func(f *Frame) float64 { return f.Now.Seconds() }}
 }
@@ -54,7 +54,7 @@ func (c Clock) changesBetween(low, high float64) bool {
 
 // TimeOfDay compiles the time since midnight. It has no Rate, since it falls at midnight.
 func (c Clock) TimeOfDay() *Expr {
-	e := &Expr{Type: NumberOf("s"), Drifts: true, Clocked: true, isTimeOfDay: true, usesTimeOfDay: true}
+	e := &Expr{Type: NumberOf("s"), Clocked: true, isTimeOfDay: true, usesTimeOfDay: true}
 	e.Number = func(f *Frame) float64 {
 		_, sinceMidnight := c.read(f)
 		return sinceMidnight.Seconds()
@@ -84,7 +84,7 @@ func (c Clock) Weekday(text func(string) uint64) *Expr {
 	for _, name := range names {
 		handles = append(handles, text(name))
 	}
-	e := &Expr{Type: HandleOf(Text), Drifts: true, Clocked: true, Next: c.nextJump}
+	e := &Expr{Type: HandleOf(Text), Clocked: true, Next: c.nextJump}
 	e.Choices = Choices{Texts: names}
 	firstDay := int64(c.FirstDay())
 	e.Handle = func(f *Frame) uint64 {

@@ -228,7 +228,7 @@ func (c *Compiler) Condition(s Source, scope Scope) *Expr {
 
 // awaitable returns a condition, and refuses it if it changes at times that cannot be found.
 func awaitable(e *Expr, at Place) *Expr {
-	if !e.OK() || !e.Drifts || e.Next != nil {
+	if !e.OK() || !e.Drifts() || e.Next != nil {
 		e.Await()
 		return e
 	}

@@ -13,7 +13,7 @@ import (
 
 // linear returns the rate of a number, or nil if it is not linear in time.
 func linear(e *Expr) func(*Frame) float64 {
-	if !e.Drifts {
+	if !e.Drifts() {
 		return func(*Frame) float64 { return 0 }
 	}
 	return e.Rate
@@ -28,11 +28,11 @@ func rate(op syntax.Token, a, b *Expr) func(*Frame) float64 {
 		return func(f *Frame) float64 { return x(f) + y(f) }
 	case op == syntax.MINUS:
 		return func(f *Frame) float64 { return x(f) - y(f) }
-	case op == syntax.STAR && !a.Drifts:
+	case op == syntax.STAR && !a.Drifts():
 		return func(f *Frame) float64 { return fp.Unfused(a.Number(f) * y(f)) }
-	case op == syntax.STAR && !b.Drifts:
+	case op == syntax.STAR && !b.Drifts():
 		return func(f *Frame) float64 { return fp.Unfused(x(f) * b.Number(f)) }
-	case op == syntax.SLASH && !b.Drifts:
+	case op == syntax.SLASH && !b.Drifts():
 		return func(f *Frame) float64 { return x(f) / b.Number(f) }
 	}
 	return nil
@@ -43,7 +43,7 @@ func rate(op syntax.Token, a, b *Expr) func(*Frame) float64 {
 // are scheduled beforehand.
 func rateOfChoice(test, a, b *Expr) func(*Frame) float64 {
 	x, y := linear(a), linear(b)
-	if test.Drifts || test.fleeting || x == nil || y == nil || areClocked([]*Expr{a, b}) {
+	if test.Drifts() || test.fleeting || x == nil || y == nil || areClocked([]*Expr{a, b}) {
 		return nil
 	}
 	return either(test.Bool, x, y)
@@ -53,7 +53,7 @@ func rateOfChoice(test, a, b *Expr) func(*Frame) float64 {
 func (e *Expr) nextChange(op syntax.Token, a, b *Expr) {
 	below, holds := op == syntax.LT || op == syntax.LE, e.Bool
 	switch closing := rate(syntax.MINUS, a, b); {
-	case !a.Drifts && !b.Drifts, a.fleeting, b.fleeting:
+	case !a.Drifts() && !b.Drifts(), a.fleeting, b.fleeting:
 	case closing != nil:
 		e.Next = func(f *Frame) sim.Time {
 			r, is := closing(f), holds(f)
@@ -63,9 +63,9 @@ func (e *Expr) nextChange(op syntax.Token, a, b *Expr) {
 			wait := sim.FromSeconds((b.Number(f) - a.Number(f)) / r)
 			return firstChange(f, holds, is, f.Now.Add(max(wait, 1)))
 		}
-	case a.Cross != nil && !b.Drifts:
+	case a.Cross != nil && !b.Drifts():
 		e.Next, e.OnAwait = crossing(a, op, b), nil // Cross prepares what it needs
-	case b.Cross != nil && !a.Drifts:
+	case b.Cross != nil && !a.Drifts():
 		e.Next, e.OnAwait = crossing(b, mirrored(op), a), nil
 	case needsForecast(a, b):
 		e.Next = nextByBounds(a, b, below, holds)
@@ -113,7 +113,7 @@ func reaches(f *Frame, x *Expr, level float64, at sim.Time) bool {
 func nextOfAny(operands []*Expr) func(*Frame) sim.Time {
 	var steps []func(*Frame) sim.Time
 	for _, o := range operands {
-		if !o.Drifts {
+		if !o.Drifts() {
 			continue
 		}
 		if o.Next == nil {

@@ -158,9 +158,9 @@ type Expr struct {
 	// Absent, unless nil, reports whether the record from which the value is read stands for nothing.
 	Absent func(*Frame) bool
 
-	// Drifts is set if the value changes between events. A condition can wait for it only if it
-	// has Rate, Forecast, Path, Cross or Next.
-	Drifts bool
+	// Steady is set if only events change the value. Any other value drifts, and a condition can wait
+	// for it only if it has Rate, Forecast, Path, Cross or Next.
+	Steady bool
 	// Clocked is set if the value drifts only because it is computed from the time, and not because
 	// it depends on something such as a motion, whose course events change.
 	Clocked bool
@@ -222,6 +222,9 @@ func Failed() *Expr { return &Expr{} }
 // OK reports whether the expression was compiled without a fault.
 func (e *Expr) OK() bool { return e.Type.Kind != Invalid }
 
+// Drifts reports whether e is a value that may change between events.
+func (e *Expr) Drifts() bool { return !e.Steady && e.Type.Kind >= Bool && e.Type.Kind <= List }
+
 // Range returns bounds of a number, which may be infinite.
 func (e *Expr) Range() (low, high float64) {
 	switch {
@@ -243,22 +246,22 @@ func (e *Expr) Within(low, high float64) *Expr {
 
 // Constant returns a number of a type.
 func Constant(t Type, x float64) *Expr {
-	return &Expr{Type: t, Const: true, Number: func(*Frame) float64 { return x }}
+	return &Expr{Type: t, Const: true, Steady: true, Number: func(*Frame) float64 { return x }}
 }
 
 // ConstantBool returns true or false.
 func ConstantBool(x bool) *Expr {
-	return &Expr{Type: Type{Kind: Bool}, Const: true, Bool: func(*Frame) bool { return x }}
+	return &Expr{Type: Type{Kind: Bool}, Const: true, Steady: true, Bool: func(*Frame) bool { return x }}
 }
 
 // ConstantHandle returns a handle of a type.
 func ConstantHandle(t Type, x uint64) *Expr {
-	return &Expr{Type: t, Const: true, Handle: func(*Frame) uint64 { return x }}
+	return &Expr{Type: t, Const: true, Steady: true, Handle: func(*Frame) uint64 { return x }}
 }
 
 // ConstantPosition returns a position.
 func ConstantPosition(x sim.Vec) *Expr {
-	return &Expr{Type: Type{Kind: Position}, Const: true, Vec: func(*Frame) sim.Vec { return x }}
+	return &Expr{Type: Type{Kind: Position}, Const: true, Steady: true, Vec: func(*Frame) sim.Vec { return x }}
 }
 
 // NewAction returns a call that has an effect and no value.
@@ -273,10 +276,9 @@ func NewFunction(call func(*Call) *Expr) *Expr { return &Expr{Type: Type{Kind: F
 // From completes an expression that depends on nothing but its operands. It fails if one of them
 // has failed, drifts if one drifts, and is computed at once if all are constant.
 func (e *Expr) From(operands ...*Expr) *Expr {
-	if !e.Drifts {
-		e.Clocked = areClocked(operands)
-	}
-	if e.Next == nil && !e.Drifts {
+	e.Steady = !slices.ContainsFunc(operands, (*Expr).Drifts)
+	e.Clocked = areClocked(operands)
+	if e.Next == nil {
 		e.Next = nextOfAny(operands)
 	}
 	constant := true
@@ -285,7 +287,7 @@ func (e *Expr) From(operands ...*Expr) *Expr {
 		if !o.OK() {
 			return Failed()
 		}
-		constant, e.Drifts = constant && !o.varies(), e.Drifts || o.Drifts
+		constant = constant && !o.varies()
 		e.closed = e.closed && (o.closed || !o.varies())
 		e.Lasting = e.Lasting && o.lasts()
 		e.RowEnds = append(slices.Clip(e.RowEnds), o.RowEnds...)
@@ -304,8 +306,8 @@ func (e *Expr) From(operands ...*Expr) *Expr {
 // DriftsWith makes a value depend on time as some operands do, and returns e. Unlike From, it is
 // for a value that also depends on something that only events change, or on random numbers.
 func (e *Expr) DriftsWith(operands ...*Expr) *Expr {
-	e.Drifts = slices.ContainsFunc(operands, func(o *Expr) bool { return o.Drifts })
-	e.Clocked = e.Drifts && areClocked(operands)
+	e.Steady = !slices.ContainsFunc(operands, (*Expr).Drifts)
+	e.Clocked = e.Drifts() && areClocked(operands)
 	e.Next = nextOfAny(operands)
 	for _, o := range operands {
 		e.OnAwait = append(slices.Clip(e.OnAwait), o.OnAwait...)
@@ -322,10 +324,10 @@ func (e *Expr) Await() {
 
 // areClocked reports whether all operands that drift are Clocked.
 func areClocked(operands []*Expr) bool {
-	return !slices.ContainsFunc(operands, func(o *Expr) bool { return o.Drifts && !o.Clocked })
+	return !slices.ContainsFunc(operands, func(o *Expr) bool { return o.Drifts() && !o.Clocked })
 }
 
-func (e *Expr) lasts() bool { return e.Const || (e.Lasting && !e.Drifts) }
+func (e *Expr) lasts() bool { return e.Const || (e.Lasting && !e.Drifts()) }
 
 func (e *Expr) computed() *Expr {
 	switch {

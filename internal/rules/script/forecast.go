@@ -35,7 +35,7 @@ func forecastOf(e *Expr) Forecast {
 	switch {
 	case !e.OK() || e.fleeting:
 		return nil
-	case !e.Drifts:
+	case !e.Drifts():
 		return func(f *Frame) (Curve, sim.Time) { return Level(e.Number(f)), sim.Never }
 	case e.Rate != nil:
 		return func(f *Frame) (Curve, sim.Time) { return Line(e.Number(f), e.Rate(f), f.Now), sim.Never }
@@ -50,7 +50,7 @@ func forecastOf(e *Expr) Forecast {
 // needsForecast reports whether a result needs more than the steps of its operands.
 func needsForecast(operands ...*Expr) bool {
 	return slices.ContainsFunc(operands, func(o *Expr) bool {
-		return o.Drifts && (o.Next == nil || o.Forecast != nil)
+		return o.Drifts() && (o.Next == nil || o.Forecast != nil)
 	})
 }
 
@@ -78,7 +78,7 @@ func forecastOfTwo(bound func(x, y Interval) Interval, a, b *Expr) Forecast {
 
 // courseOfChoice returns the forecast or the path of "a if test else b", given those of a and b.
 func courseOfChoice[T any](test *Expr, a, b func(*Frame) (T, sim.Time)) func(*Frame) (T, sim.Time) {
-	if a == nil || b == nil || test.fleeting || (test.Drifts && test.Next == nil) {
+	if a == nil || b == nil || test.fleeting || (test.Drifts() && test.Next == nil) {
 		return nil
 	}
 	return func(f *Frame) (T, sim.Time) {
@@ -87,7 +87,7 @@ func courseOfChoice[T any](test *Expr, a, b func(*Frame) (T, sim.Time)) func(*Fr
 			chosen = a
 		}
 		course, until := chosen(f)
-		if test.Drifts {
+		if test.Drifts() {
 			until = min(until, test.Next(f))
 		}
 		return course, until
@@ -103,7 +103,7 @@ func PathOf(e *Expr) Path {
 	switch {
 	case !e.OK() || e.fleeting:
 		return nil
-	case !e.Drifts:
+	case !e.Drifts():
 		return func(f *Frame) (sim.Motion, sim.Time) { return sim.At(e.Vec(f)), sim.Never }
 	case e.Path != nil:
 		return e.Path

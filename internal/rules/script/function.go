@@ -79,12 +79,12 @@ func (u *unit) bind(c *Call, params []string) (args []*Expr, stores []func(*Fram
 		before := u.work
 		arg := c.Arg(name, Type{})
 		param := readOnly(arg)
-		isTime := arg.Drifts && arg.Clocked && !arg.fleeting && !u.acts
+		isTime := arg.Drifts() && arg.Clocked && !arg.fleeting && !u.acts
 		if (u.steady || isTime) && !arg.Const {
 			param.work = u.work - before
 		} else if !arg.Const && arg.adopt == nil && arg.Type.Words() > 0 {
 			field, memory := Field{Type: arg.Type, Bounds: arg.Bounds}, u.Reserve(arg.Type.Words())
-			param, stores = field.Load(memory), append(stores, field.Store(memory, arg))
+			param, stores = field.LoadSteady(memory), append(stores, field.Store(memory, arg))
 			param.closed = arg.closed
 			param.MayBeUnknown = arg.MayBeUnknown
 			param.usesTimeOfDay = arg.usesTimeOfDay
@@ -108,7 +108,8 @@ func (u *unit) note(e *Expr) {
 	u.work += 1 + e.work
 	if u.body != nil && e.Type.Kind != Function && e.Type.Kind != Object {
 		u.body.Const = u.body.Const && (!e.varies() || e.closed)
-		u.body.Drifts, u.acted = u.body.Drifts || e.Drifts, u.acted || e.Do != nil
+		u.body.Steady = u.body.Steady && !e.Drifts()
+		u.acted = u.acted || e.Do != nil
 	}
 }
 
@@ -153,9 +154,10 @@ func isReturn(s syntax.Stmt) bool {
 // steps of all arguments anyway.
 func (u *unit) holdSteps() {
 	for name, param := range u.params {
-		if param.Drifts && param.Next != nil {
+		if param.Drifts() && param.Next != nil {
 			held := *param
-			held.Drifts, held.Next, held.Forecast = false, nil, nil
+			held.Steady = true
+			held.Next, held.Forecast = nil, nil
 			u.params[name] = &held
 		}
 	}

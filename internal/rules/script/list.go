@@ -61,7 +61,7 @@ func (c counter) of(words []uint64) int { return int(uint64(len(words)) * uint64
 func (l *ListVariable) Expr() *Expr {
 	_, size := l.Type.Element()
 	count := l.counter()
-	e := &Expr{Type: l.Type, variable: l, List: func(f *Frame) (unsafe.Pointer, int) {
+	e := &Expr{Type: l.Type, variable: l, Steady: true, List: func(f *Frame) (unsafe.Pointer, int) {
 		words := *l.words(f)
 		return unsafe.Pointer(unsafe.SliceData(words)), count.of(words)
 	}}
@@ -159,7 +159,7 @@ func (l *ListVariable) method(c *Call, list *Expr) *Expr {
 	}
 	e := NewAction(nil)
 	if c.Name == "pop" {
-		e = field.Load(take)
+		e = field.LoadSteady(take)
 	}
 	e.Do = func(f *Frame) { take(f) }
 	return e
@@ -270,7 +270,7 @@ func (u *unit) element(n *syntax.IndexExpr) *Expr {
 	e := field.Load(memory)
 	if element.Kind == Record {
 		e.Record = memory // saves a call
-		if !i.Drifts {
+		if !i.Drifts() {
 			e.Keeps = list.Keeps
 		}
 	}

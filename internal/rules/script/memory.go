@@ -107,6 +107,13 @@ func (field Field) Load(in Memory) *Expr {
 	return e
 }
 
+// LoadSteady is Load for memory that only events change.
+func (field Field) LoadSteady(in Memory) *Expr {
+	e := field.Load(in)
+	e.Steady = true
+	return e
+}
+
 // Store compiles the writing of a value of the field's type.
 func (field Field) Store(in Memory, value *Expr) func(*Frame) {
 	at := field.Offset
@@ -152,7 +159,7 @@ func Copy(to, from unsafe.Pointer, size uintptr) {
 // Variable compiles a field of Frame.Self, which scripts can read and assign.
 func (field Field) Variable() *Expr {
 	self := func(f *Frame) unsafe.Pointer { return f.Self }
-	e := field.Load(self)
+	e := field.LoadSteady(self)
 	e.Assign = func(value *Expr) func(*Frame) { return field.Store(self, value) }
 	at := field.Offset
 	if field.Type.Kind == Number && field.Held == AsFloat {
@@ -171,7 +178,7 @@ func (s slot) number(f *Frame) *float64 { return (*float64)(s.in(f)) }
 
 // load compiles the reading of a value of type t.
 func (s slot) load(t Type) *Expr {
-	e := Field{Type: t}.Load(s.in)
+	e := Field{Type: t}.LoadSteady(s.in)
 	if t.Kind == Number {
 		e.Number = func(f *Frame) float64 { return *s.number(f) }
 	}

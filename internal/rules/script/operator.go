@@ -124,7 +124,7 @@ func (u *unit) among(n *syntax.BinaryExpr) *Expr {
 	for _, item := range list.List {
 		e := u.value(item, Want{x.Type, x.Choices, true})
 		u.noteComparison(x, e)
-		found = logic(syntax.OR, found, compare(u.start(item), syntax.EQL, kept.Load(memory), e))
+		found = logic(syntax.OR, found, compare(u.start(item), syntax.EQL, kept.LoadSteady(memory), e))
 		operands = append(operands, e)
 		if x.Const {
 			known = logic(syntax.OR, known, compare(u.start(item), syntax.EQL, x, e))
@@ -156,7 +156,7 @@ func logic(op syntax.Token, a, b *Expr) *Expr {
 	decides := op == syntax.OR
 	first := a.Next
 	second := b.Next
-	if (first != nil || !a.Drifts) && (second != nil || !b.Drifts) && !a.fleeting {
+	if (first != nil || !a.Drifts()) && (second != nil || !b.Drifts()) && !a.fleeting {
 		e.Next = func(f *Frame) sim.Time {
 			next := sim.Never
 			if first != nil {

@@ -44,7 +44,7 @@ func (variables) Lookup(name string, _ Type) *Expr {
 		})
 	}
 	if name == "now" {
-		return &Expr{Type: NumberOf("s"), Drifts: true, Number: func(f *Frame) float64 { return f.Now.Seconds() },
+		return &Expr{Type: NumberOf("s"), Number: func(f *Frame) float64 { return f.Now.Seconds() },
 			Rate: func(*Frame) float64 { return 1 }}
 	}
 	return nil

@@ -96,7 +96,7 @@ func choiceFromTable(c *Call) *Expr {
 	if t.LookedUp != nil && keys[0].Type.Kind == Handle {
 		t.LookedUp(&Expr{Type: keys[0].Type})
 	}
-	index := &Expr{Type: Type{Kind: Number}, Number: func(f *Frame) float64 {
+	index := &Expr{Type: Type{Kind: Number}, Steady: true, Number: func(f *Frame) float64 {
 		x := f.Rand.Float64() * total
 		return float64(sort.Search(len(sums)-1, func(i int) bool { return sums[i] > x }))
 	}}
@@ -130,7 +130,7 @@ func empirical(c *Call) *Expr {
 			"choice("+name+")", "%s is not a cumulative table: %s", name, problem)
 	}
 	rows := t.Rows[:t.written]
-	e := &Expr{Type: t.Key, Number: func(f *Frame) float64 {
+	e := &Expr{Type: t.Key, Steady: true, Number: func(f *Frame) float64 {
 		share := f.Rand.Float64()
 		i := sort.Search(len(rows)-1, func(i int) bool { return rows[i].Value > share })
 		above := rows[i]

@@ -66,7 +66,7 @@ func (p Place) Decides(operands ...*Expr) bool {
 	d.Any = true
 	for _, o := range operands {
 		d.reads = withSpans(d.reads, o.reads)
-		isTime := o.Clocked && o.Drifts && !o.fleeting
+		isTime := o.Clocked && o.Drifts() && !o.fleeting
 		d.isVague = d.isVague || (o.reads == nil && !o.Const && !isTime)
 	}
 	return true

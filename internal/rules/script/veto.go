@@ -29,6 +29,7 @@ func It(l *Layout) *Expr {
 		Record: func(f *Frame) unsafe.Pointer { return f.It },
 		reads:  []Span{{0, l.Size}},
 		inIt:   true,
+		Steady: true,
 	}
 }
 

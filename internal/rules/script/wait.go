@@ -231,7 +231,7 @@ func (u *unit) outcomeOf(call *syntax.CallExpr) *Expr {
 		return u.start(call).Report("write \"done = wait(...)\" first, and use that variable here",
 			"a wait must stand alone, be assigned, or be the whole test of an if or a while")
 	}
-	return &Expr{Type: Type{Kind: Bool}, Bool: func(f *Frame) bool { return f.outcome == Fulfilled }}
+	return &Expr{Type: Type{Kind: Bool}, Steady: true, Bool: func(f *Frame) bool { return f.outcome == Fulfilled }}
 }
 
 // In a process, "it" is the record of the event that has ended the last wait. The compiler treats
