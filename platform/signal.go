@@ -94,17 +94,32 @@ func (s Signal[T]) Repeat(p *Platform, it T) {
 // RepeatToRules is Repeat for a state of KeepWhile in which the platform starts. Processes see that
 // state by themselves.
 func (s Signal[T]) RepeatToRules(p *Platform, it T) {
-	list := s.s.listeners[p.template.number]
+	if rules, _ := s.s.scriptsIn(p.template); len(rules) > 0 && !s.s.isAmong(p, p.queue) {
+		*(*T)(p.enqueue(rules, unsafe.Sizeof(it))) = it
+	}
+}
+
+// RepeatToProcesses is Repeat for a command that gives rules nothing new to react to.
+func (s Signal[T]) RepeatToProcesses(p *Platform, it T) {
+	if _, processes := s.s.scriptsIn(p.template); len(processes) > 0 {
+		*(*T)(p.enqueue(processes, unsafe.Sizeof(it))) = it
+	}
+}
+
+// scriptsIn returns the listeners that are rules, and the processes that come after them.
+func (s *signal) scriptsIn(t *template) (rules, processes []listener) {
+	list := s.listeners[t.number]
 	first := slices.IndexFunc(list, func(l listener) bool { return l.rank >= ruleRank })
-	end := first // The rules come before the processes.
-	for _, r := range p.template.rules {
-		if slices.Contains(r.triggers, s.s) {
+	if first < 0 {
+		return nil, nil
+	}
+	end := first
+	for _, r := range t.rules {
+		if slices.Contains(r.triggers, s) {
 			end++
 		}
 	}
-	if end > first && !s.s.isAmong(p, p.queue) {
-		*(*T)(p.enqueue(list[first:end], unsafe.Sizeof(it))) = it
-	}
+	return list[first:end], list[end:]
 }
 
 // Keep is for a signal that brings news which stay true, as a message does. A process that names

@@ -103,9 +103,9 @@ func (m *machine) readStates(list scenario.Node) {
 			m.modes = append(m.modes, mode{
 				entered: platform.DefineSignal[sim.None](m.slot, name, "it has entered this state"),
 				left:    platform.DefineSignal[transition](m.slot, "left_"+name, "it has left this state")})
-			added := m.modes[len(m.modes)-1]
-			added.entered.KeepUntil(added.left)
-			platform.Attribute(m.slot, name, "", "whether it is in this state", func(p *platform.Platform) bool { return m.state.Of(p).State == text })
+			isIn := func(p *platform.Platform) bool { return m.state.Of(p).State == text }
+			platform.KeepWhile(m.modes[len(m.modes)-1].entered, isIn)
+			platform.Attribute(m.slot, name, "", "whether it is in this state", isIn)
 		}
 	}
 }

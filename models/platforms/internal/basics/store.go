@@ -169,26 +169,37 @@ func (s *store) addByCommand(p *platform.Platform, amount float64) {
 	s.Add(p, amount)
 }
 
-// repeatBoundFor is repeatBound for a new drain. A rule that only adjusts the rate begins no new
-// filling or draining, but a process may go on to wait for the event.
+// repeatBoundFor is repeatBound for a new drain. To adjust the rate begins no new filling or
+// draining, but a process that does so may go on to wait for the event.
 func (s *store) repeatBoundFor(p *platform.Platform, drain float64) {
 	state := s.state.Of(p)
-	isAdjustment := state.Drain != 0 && (state.Drain > 0) == (drain > 0) && !p.InProcess()
-	if drain != 0 && state.Working && !isAdjustment {
-		s.repeatBound(p, -(drain + state.Load))
+	event, isAtBound := s.boundAhead(p, -(drain + state.Load))
+	switch isAdjustment := state.Drain != 0 && (state.Drain > 0) == (drain > 0); {
+	case drain == 0 || !state.Working || !isAtBound:
+	case !isAdjustment:
+		event.Repeat(p, sim.None{})
+	case p.InProcess():
+		event.RepeatToProcesses(p, sim.None{})
 	}
 }
 
 // repeatBound raises full or empty if a command is about to fill a full store, or to drain an empty
 // one. Only the sign of the change counts.
 func (s *store) repeatBound(p *platform.Platform, change float64) {
-	switch state := s.state.Of(p); {
-	case s.Level(p) != state.Level: // the command will raise the event if the bound is reached just now
-	case change > 0 && state.Level == state.Capacity:
-		s.full.Repeat(p, sim.None{})
-	case change < 0 && state.Level == 0:
-		s.emptied.Repeat(p, sim.None{})
+	if event, isAtBound := s.boundAhead(p, change); isAtBound {
+		event.Repeat(p, sim.None{})
 	}
+}
+
+// boundAhead returns the event of the bound to which a change leads, and whether the store is there.
+func (s *store) boundAhead(p *platform.Platform, change float64) (event platform.Signal[sim.None], isThere bool) {
+	state := s.state.Of(p)
+	// If the bound is reached just now, the command itself raises the event.
+	isSettled := s.Level(p) == state.Level
+	if change > 0 {
+		return s.full, isSettled && state.Level == state.Capacity
+	}
+	return s.emptied, isSettled && change < 0 && state.Level == 0
 }
 
 func (s *store) Unit() string                        { return s.slot.Unit() }
