@@ -239,7 +239,7 @@ func (sym *symbols) declareTable(name string, at scenario.Node, table *script.Ta
 		if table == nil {
 			return script.Failed()
 		}
-		return table.Compile(c)
+		return sym.compileLookup(table, c)
 	})
 	e.Table = func() *script.Table {
 		delete(sym.uncalled, name)

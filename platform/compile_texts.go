@@ -105,6 +105,28 @@ func (c *compiler) refuseNearMiss(text string, at script.Place) bool {
 	return false
 }
 
+// compileLookup compiles a call of a table. It refuses a param that is a misspelling of a key, which
+// would get the value otherwise.
+func (sym *symbols) compileLookup(table *script.Table, c *script.Call) *script.Expr {
+	checked := *table
+	checked.LookedUp = func(key *script.Expr) {
+		if table.LookedUp != nil {
+			table.LookedUp(key)
+		}
+		if !sym.sources.passedParams[key] || table.Otherwise == nil {
+			return
+		}
+		value := sym.world.String(Text(key.Handle(nil)))
+		names := namesOf(table.Rows, func(r script.Row) string { return r.Name })
+		i := slices.IndexFunc(names, func(name string) bool { return isNearMiss(value, name) })
+		if i >= 0 && !slices.Contains(names, value) {
+			c.Warn(warning.Refused, "correct one of the two, or give it a row",
+				"a param is %q, which has no row in %s, but %q has one", value, c.Name, names[i])
+		}
+	}
+	return checked.Compile(c)
+}
+
 // isNearMiss reports whether two words differ by a typing error, and not in the way of "fifo" and
 // "lifo", "plan1" and "plan2", or "policy_a" and "policy_b".
 func isNearMiss(a, b string) bool {

@@ -16,8 +16,8 @@ import (
 const (
 	// maxSpawns limits the platforms that one event spawns.
 	maxSpawns = 100_000
-	// stepsPerDoubling lets a family grow to about maxSpawns platforms.
-	stepsPerDoubling = 14
+	// stepsPerDoubling lets a family grow to over 10,000 platforms, which takes a fraction of a second.
+	stepsPerDoubling = 18
 )
 
 // spawnCount counts the platforms that an event has spawned.
@@ -25,6 +25,8 @@ type spawnCount struct {
 	all int
 	// fertile counts those that can have descendants of their parent's template.
 	fertile int
+	// isByFounder is set if the parent's Generation was 0, so that only maxSpawns limits the event.
+	isByFounder bool
 }
 
 // nextGeneration counts a child, and returns its Generation.
@@ -44,13 +46,14 @@ func (p *Platform) nextGeneration(child *template) uint8 {
 	}
 	// The parent keeps the sum, since it may spawn more in another event of this instant.
 	p.spawns.fertile++
+	p.spawns.isByFounder = p.spawns.isByFounder || p.core.Generation == 0
 	next := int(p.core.Generation) + widthSteps(p.spawns.fertile+1) - widthSteps(p.spawns.fertile)
-	if generation > math.MaxUint8 {
+	if generation > math.MaxUint8 && !p.spawns.isByFounder {
 		p.Fail("%s: %s spawns too many platforms at one instant, each of which spawns more: "+
 			"end that with a condition, or spread them over time, with after or every", t.at.Where(), t.name)
 	}
 	p.core.Generation = uint8(min(next, math.MaxUint8))
-	return uint8(generation)
+	return uint8(min(generation, math.MaxUint8))
 }
 
 // widthSteps returns what a number of children adds to the Generation of the last of them.

@@ -116,3 +116,10 @@ func TestAMisspeltOptionIsRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestAMisspeltKeyIsRefused(t *testing.T) {
+	const template = `{rules: [{on: start, do: "count(x, rank(params.policy))"}]}`
+	const table = "tables: {rank: {rows: {fifo: 1, priority: 2}, otherwise: 3}}\n"
+	single(t, template, table+"params: {policy: priorty}").Refused(`a param is "priorty"`)
+	single(t, template, table+"params: {policy: lifo}").Run().Expect("x", 3, 0)
+}

@@ -27,7 +27,7 @@ func TestAFamilyOfAnyShapeCanStartAtOneInstant(t *testing.T) {
 }
 
 func TestATemplateCanSpawnItsOwnKindUntilAConditionEndsThat(t *testing.T) {
-	for _, c := range []struct{ children, levels, all int }{{2, 10, 2047}, {10, 3, 1111}, {1, 200, 201}} {
+	for _, c := range []struct{ children, levels, all int }{{2, 10, 2047}, {10, 3, 1111}, {1, 200, 201}, {20000, 1, 20001}} {
 		sensing(t, fmt.Sprintf(`
 end: 1 s
 templates:
