@@ -30,7 +30,7 @@ func TestATimeOfDayIsTheWalls(t *testing.T) {
 	const noon = start + `params: {noon: "12:00"}`
 	single(t, `{rules: [{at: params.noon, do: "observe(x, now)"}]}`, noon).Run().Expect("x.mean", 6*3600, 0)
 	single(t, `{rules: [{at: params.noon + 1 h, do: pass}]}`, noon).Refused("params.noon is written as a time of day")
-	single(t, `{vars: {t: "12:00"}, rules: [{at: t, do: pass}]}`, start).Refused("t is written as a time of day")
+	single(t, `{vars: {t: params.noon}, rules: [{at: t, do: pass}]}`, noon).Refused("t is written as a time of day")
 	p := platformtest.New(t, platforms.Model(), start+`end: "14:00"`+"\n"+`warm_up: "7:00"`+
 		"\ntemplates: {a: {}}\nplatforms: [{template: a}]").Load().Program
 	if p.End != sim.Time(8*sim.Hour) || p.WarmUp != sim.Time(sim.Hour) {
