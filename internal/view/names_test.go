@@ -157,10 +157,10 @@ func TestATrackersTracksHaveTheColourOfTheSideThatItKnows(t *testing.T) {
 	}
 }
 
-func TestTimesMayBeDatesAndAreOtherwiseSinceTheStart(t *testing.T) {
+func TestTimesMayBeDatesOrTimesOfDay(t *testing.T) {
 	b := harbour(t)
 	for to, want := range map[string]sim.Time{
-		"2025-03-04 00:00": seconds(5400), " 2025-03-03T17:00:01Z ": seconds(1), "2025-03-04 1:00 am": seconds(9000), "1:00": seconds(3600),
+		"2025-03-04 00:00": seconds(5400), " 2025-03-03T17:00:01Z ": seconds(1), "2025-03-04 1:00 am": seconds(9000), "23:00": seconds(1800),
 	} {
 		if got := must(must(b.program())(t).timeOf(to))(t); got != want {
 			t.Errorf("%s is %v, want %v", to, got, want)
