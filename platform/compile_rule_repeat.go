@@ -28,8 +28,8 @@ func (r *rule) watched(t *template, act func(*Platform)) func(*Platform) {
 	return func(p *Platform) { runAsWork(p, r.workOf, own) }
 }
 
-// countingDelay wraps the action of a rule with after, so that the waits are counted. by is 1 where a
-// wait begins, and -1 where it ends.
+// countingDelay wraps the action of a rule with after, so that the waits are counted. by is 1 where
+// a wait begins, and -1 where it ends.
 func (r *rule) countingDelay(by int32, act func(*Platform)) func(*Platform) {
 	return func(p *Platform) {
 		for _, delays := range r.delayCounts {
@@ -81,6 +81,7 @@ func (r *rule) findRepetition(t *template) {
 		return
 	}
 	r.repetition = f.repetition
+	c.builder.Dropped("field late_changes of kind " + t.name) // which release 1.4 has stored
 	if hasErrands := f.findErrands(work.links[0]); !outlasts && !hasErrands {
 		return
 	}
@@ -91,8 +92,9 @@ func (r *rule) findRepetition(t *template) {
 	t.conditions = append(t.conditions, &rule{when: &script.Expr{Type: boolType(), Steady: true, Bool: f.hasEnded}, fire: f.conclude})
 }
 
-// counts reports whether a change of an amount by a script lets the rule run again. What other scripts
-// do counts only if it may end the condition, so that an alarm is not repeated for what it stirs up.
+// counts reports whether a change of an amount by a script lets the rule run again. What other
+// scripts do counts only if it may end the condition, so that an alarm is not repeated for what it
+// stirs up.
 func (f repeatFinder) counts(l *link, amount string, by float64) bool {
 	return l.isAction() || f.leaning.MayEnd(amount, by)
 }
@@ -200,7 +202,8 @@ func (f repeatFinder) watchLateChanges(l *link) (found bool) {
 	return found
 }
 
-// findErrands makes the rule wait for the late changes of its action, and reports whether it has any.
+// findErrands makes the rule wait for the late changes of its action, and reports whether it has
+// any.
 func (f repeatFinder) findErrands(action *link) bool {
 	changes := action.lateChanges()
 	for _, c := range changes {
@@ -282,7 +285,8 @@ func (f repeatFinder) countChildren(t *template, path []*link) {
 	child.hasTold = State[bool]{t, t.addField("has_told", reflect.TypeFor[bool]())}
 	// Its class lets it follow the child's last request or message.
 	child.ended = defineEvent(c, f.rule.name+"-"+t.name+"-ended", sim.Statistics, func(p *Platform, _ sim.None) {
-		if p.template == parent {
+		// A run of release 1.4 has not counted its children.
+		if p.template == parent && f.state.Of(p).Children > 0 {
 			f.state.Of(p).Children--
 		}
 	})

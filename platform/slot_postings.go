@@ -106,8 +106,8 @@ func (o *Posting) Of(p *Platform, id sim.EntityID) (value int, ok bool) {
 	return int(total.Read(p.context).Sum), true
 }
 
-// postedParts lists the parts whose postings a script can read after the dot of a platform. A setting
-// may name a part that is installed later, and so has yet to declare its postings.
+// postedParts lists the parts whose postings a script can read after the dot of a platform. A
+// setting may name a part that is installed later, and so has yet to declare its postings.
 func (s *scope) postedParts(of *script.Expr, at script.Place) (list []script.Member) {
 	for _, t := range s.compiler.world.templates {
 		for _, slot := range t.slots {

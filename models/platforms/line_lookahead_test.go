@@ -47,15 +47,17 @@ func TestARunOfAnEarlierReleaseCanGoOnWithoutItsLookahead(t *testing.T) {
 	const text = `
 end: 101 s
 templates:
-  web: {parts: {cpu: resource}, rules: [{every: 1 s, do: spawn(call)}]}
+  web: {parts: {cpu: resource}, rules: [{every: 1 s, do: spawn(%s)}]}
   call:
     parts: {turn: {is: ticket, for: cpu}}
     process: |
       wait(turn.request()); wait(250 ms); turn.release(); remove()
-platforms: [{template: web}]
+  idle: {}
+platforms: [{template: web}, {template: call, count: 0}, {template: idle, count: 0}]
 `
-	stored := schema.Of(caseOf(t, text+"lookahead: 100 ms").Load().Program)
-	p := caseOf(t, text).Load().Program
+	// Like those releases, a scenario that spawns no calls has no states to order their requests.
+	stored := schema.Of(caseOf(t, text+"lookahead: 100 ms", "idle").Load().Program)
+	p := caseOf(t, text, "call").Load().Program
 	if _, err := schema.Compare(stored, schema.Of(p)); err == nil {
 		t.Error("a run of this release may change its lookahead")
 	}
