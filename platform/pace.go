@@ -58,11 +58,16 @@ func (p *Platform) noteForecast(s *Slot) {
 // passOnPace lets a child go on counting, since the events may be those of one platform after
 // another.
 func (p *Platform) passOnPace(t *template, child *core) {
-	*(*pace)(unsafe.Add(unsafe.Pointer(child), t.pace.offset)) = *p.template.pace.Of(p)
+	if t.hasPace {
+		*(*pace)(unsafe.Add(unsafe.Pointer(child), t.pace.offset)) = *p.template.pace.Of(p)
+	}
 }
 
 // keepPace is called when an event is complete.
 func (p *Platform) keepPace() {
+	if !p.template.hasPace {
+		return
+	}
 	s := p.template.pace.Of(p)
 	step := p.Now().Sub(s.Last)
 	s.Last = p.Now()

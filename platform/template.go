@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/program/schema"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -54,6 +55,7 @@ type template struct {
 	ride    State[ride]
 	lineage State[lineage]
 	pace    State[pace]
+	hasPace bool
 	ties    ties
 	news    news
 	repeats repeats
@@ -147,10 +149,19 @@ func (t *template) addStatistics() {
 	if t.setters != nil {
 		fields = append(fields, reflect.StructField{Name: "Levels", Type: reflect.ArrayOf(len(t.setters), level)})
 	}
-	fields = append(fields, reflect.StructField{Name: "Pace", Type: reflect.TypeFor[pace](), Tag: `default:""`})
+	// The oldest checkpoints do not describe their states, which therefore cannot gain a field.
+	t.hasPace = !t.compiler.doc.Predates(ruleset.Release5e4d374)
+	if t.hasPace {
+		fields = append(fields, reflect.StructField{Name: "Pace", Type: reflect.TypeFor[pace](), Tag: `default:""`})
+	}
+	if fields == nil {
+		return
+	}
 	all := reflect.StructOf(fields)
 	offset := t.addField(schema.UndigestedField, all)
-	t.pace = State[pace]{t, offset + all.Field(len(fields)-1).Offset}
+	if t.hasPace {
+		t.pace = State[pace]{t, offset + all.Field(len(fields)-1).Offset}
+	}
 	if t.machine != nil {
 		t.machine.state = State[machineState]{t, offset}
 	}
