@@ -189,11 +189,7 @@ func (k *kalman) scan(p *platform.Platform, s *sensor, index int, plots []plot) 
 			t.Misses = t.Misses<<1 | 1
 		}
 	}
-	for j, plot := range plots {
-		if !plotHasTrack[j] {
-			k.startTrack(p, plot, index)
-		}
-	}
+	k.startTracks(p, plots, plotHasTrack, index)
 	k.drop(p, func(t *filteredTrack) bool {
 		if t.Facts.Number == 0 {
 			return bits.OnesCount64(t.Misses) > k.OutOf-k.Confirm
@@ -211,6 +207,25 @@ func (k *kalman) setNoise(p *platform.Platform, errors plotErrors, plots []plot)
 		widest = max(widest, plots[j].Noise.trace())
 	}
 	return widest
+}
+
+// startTracks starts a track at each plot that has none, nearest first. The order of the plots
+// themselves depends on where the coordinates wrap around.
+func (k *kalman) startTracks(p *platform.Platform, plots []plot, hasTrack []bool, sensor int) {
+	type start struct {
+		plot     int
+		distance float64
+	}
+	var starts []start
+	for j := range plots {
+		if !hasTrack[j] {
+			starts = append(starts, start{j, k.Space.Distance(p.Position(), plots[j].Position)})
+		}
+	}
+	slices.SortStableFunc(starts, func(a, b start) int { return cmp.Compare(a.distance, b.distance) })
+	for _, s := range starts {
+		k.startTrack(p, plots[s.plot], sensor)
+	}
 }
 
 // startTrack starts a tentative track at a plot.
