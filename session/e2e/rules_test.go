@@ -95,12 +95,15 @@ func (r releasedRun) endsAs(s *summary.Summary) bool {
 	return s.Digest == r.digest && strings.Contains(string(results), r.result)
 }
 
+// isRepeated also holds for the scenario terrain, whose script has arithmetic.
+func (r releasedRun) isRepeated() bool { return r.isAffected || r.scenario == "terrain" }
+
 // expect wants the end that the release gives, or that of a new run if the run lacks a correction.
 func (r releasedRun) expect(t *testing.T, run session.Run) {
 	t.Helper()
 	s, err := run.Wait(t.Context())
 	check(t, err)
-	if !r.isAffected {
+	if !r.isRepeated() {
 		if !r.endsAs(s) || s.Corrected != "" {
 			t.Errorf("got %s, %s and the line %q, want %+v", s.Digest, s.Results, s.Corrected, r)
 		}
@@ -123,7 +126,7 @@ func copyOfReleased(t *testing.T, name string) string {
 	return dir
 }
 
-func TestStoredRunsAreAffectedOnlyIfNewRunsEndOtherwise(t *testing.T) {
+func TestStoredRunsAreRepeatedIfNewRunsEndOtherwise(t *testing.T) {
 	for _, r := range releasedRuns() {
 		t.Run(r.name(), func(t *testing.T) {
 			o := session.Options{Models: modelsWithWalk(), File: r.file(), Record: "off"}
@@ -134,11 +137,11 @@ func TestStoredRunsAreAffectedOnlyIfNewRunsEndOtherwise(t *testing.T) {
 			}
 			s, err := scenario.Load(r.file(), scenario.Options{Models: modelsWithWalk()})
 			check(t, err)
-			was := compat.Stored{Corrections: len(s.Program.Model.Corrections), Rules: ruleset.Original}
+			was := compat.Stored{Corrections: 9, Rules: ruleset.Original}
 			if r.release == "5e4d374" {
-				was.Rules = ruleset.Release5e4d374
+				was = compat.Stored{Corrections: 19, Rules: ruleset.Release5e4d374}
 			}
-			if d := compat.Decide(was, s.Program); (d.Action == compat.Continue) == r.isAffected {
+			if d := compat.Decide(was, s.Program); (d.Action == compat.Continue) == r.isRepeated() {
 				t.Errorf("got %+v", d)
 			}
 			from := copyOfReleased(t, "archive/"+r.name())

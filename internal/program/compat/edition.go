@@ -56,8 +56,8 @@ func (s Stored) Edition(p *sim.Program) Edition {
 	if s.IsRepeat || hasCountOf14 {
 		edition = max(edition, v14)
 	}
-	// Earlier releases applied three corrections only if the bundle had them.
-	askedBundle := edition < v14
+	// Earlier releases applied three corrections of the model platforms only if the bundle had them.
+	askedBundle := edition < v14 && IsPlatforms(p.Model)
 	for _, c := range table() {
 		isBundled := c.name == roadNetworks || c.name == manyLabels || c.name == timeShares
 		isUnbundled := askedBundle && isBundled && !slices.Contains(s.Bundled, c.name) && c.concerns(p, nil)
