@@ -147,6 +147,7 @@ func (p *Platform) follow(r *ride, stage rideStage, m sim.Motion) {
 		to = space.Position(m, next)
 		way := cmp.Or(space.Distance(from, to), math.Abs(to.Z-from.Z))
 		m = space.Toward(from, to, min(way/next.Sub(now).Seconds(), limit), now)
+		m.Stop = max(m.Stop, next.Add(1)) // or another event of that instant would find it at rest
 	case stage == rideLeaving:
 		p.setMotion(sim.At(to))
 		p.Alight()

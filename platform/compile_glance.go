@@ -27,6 +27,9 @@ func (s *scope) glance() *derived {
 func (s *scope) watcherOf(of *script.Expr, radius float64) *watcher {
 	v := &watcher{template: s.template, at: s.at, radius: radius, period: sim.Forever}
 	v.told = func(*Platform, sim.EntityID) {} // conditions are tested after each event
+	if of.Const || of.IsVariable {
+		v.only = of
+	}
 	if of.Const {
 		if n := s.compiler.world.named[sim.EntityID(of.Handle(nil))]; n != nil && n.template != nil {
 			v.whom.selection = &selection{templates: []string{n.template.name}}

@@ -55,11 +55,7 @@ func (c *compiler) joinWatchers(speed float64) {
 		}
 	}
 	if slices.ContainsFunc(w.templates, func(t *template) bool { return t.watchers != nil }) {
-		w.told = defineEvent(c, "changed-nearby", sim.System, func(p *Platform, _ sim.None) {
-			for _, v := range p.template.watchers {
-				v.told(p, p.context.Source())
-			}
-		})
+		w.told = defineEvent(c, "changed-nearby", sim.System, (*Platform).hearOfChange)
 	}
 }
 

@@ -77,13 +77,59 @@ type passage struct {
 	north float64
 }
 
-// passage measures the line between the two with length.
-func (p pair) passage(from, to sim.Time, length func(a, b sim.Vec) float64) (s passage) {
-	a, b := p.space.Position(p.own, from), p.space.Position(p.other, from)
-	u, v := p.space.Velocity(p.own, from), p.space.Velocity(p.other, from)
+// ruler measures the line between the two of a pair.
+type ruler struct {
+	pair
+	length func(a, b sim.Vec) float64
+	// first and last are the ends of the latest passage, of which a search's next one shares one.
+	first, last sample
+	// velocities are those at velocitiesAt.
+	velocities   [2]sim.Vec
+	velocitiesAt sim.Time
+}
+
+type sample struct {
+	time       sim.Time
+	own, other sim.Vec
+	length     float64
+}
+
+func (p pair) ruler(length func(a, b sim.Vec) float64) *ruler {
+	return &ruler{pair: p, length: length, first: sample{time: -1}, last: sample{time: -1}, velocitiesAt: -1}
+}
+
+func (p *ruler) sample(t sim.Time) sample {
+	switch t {
+	case p.first.time:
+		return p.first
+	case p.last.time:
+		return p.last
+	}
+	a, b := p.position(p.own, t), p.position(p.other, t)
+	return sample{t, a, b, p.length(a, b)}
+}
+
+// position saves the trigonometry for one that rests.
+func (g *geometry) position(m sim.Motion, t sim.Time) sim.Vec {
+	if !m.Moving() {
+		t = m.Start
+	}
+	return g.space.Position(m, t)
+}
+
+func (p *ruler) passage(from, to sim.Time) (s passage) {
+	p.first, p.last = p.sample(from), p.sample(to)
+	s.first, s.last = p.first.length, p.last.length
+	if from == to {
+		return s
+	}
+	if p.velocitiesAt != from {
+		p.velocitiesAt = from
+		p.velocities = [2]sim.Vec{p.space.Velocity(p.own, from), p.space.Velocity(p.other, from)}
+	}
+	a, b := p.first.own, p.first.other
+	u, v := p.velocities[0], p.velocities[1]
 	seconds := to.Sub(from).Seconds()
-	s.first = length(a, b)
-	s.last = length(p.space.Position(p.own, to), p.space.Position(p.other, to))
 	if !p.earth {
 		s.speeds = u.Length() + v.Length()
 		s.shift = fp.Unfused(minus(v, u).Length() * seconds)
@@ -102,7 +148,10 @@ func (p pair) passage(from, to sim.Time, length func(a, b sim.Vec) float64) (s p
 	if s.speeds == 0 {
 		s.shift = 0
 	}
-	toAntipode := fp.Unfused(math.Pi*spatial.EarthRadius) - p.space.Distance(a, b) - way
+	toAntipode := math.Inf(1)
+	if s.first+way > spatial.EarthRadius/2 {
+		toAntipode = fp.Unfused(math.Pi*spatial.EarthRadius) - p.space.Distance(a, b) - way
+	}
 	s.clearance = min((s.first+s.last-s.shift)/2, toAntipode, spatial.EarthRadius)
 	return s
 }
@@ -141,8 +190,9 @@ func stray(turn float64) float64 { return fp.Unfused(safety * turn * turn / 8) }
 
 // distance returns the curve of a distance as length measures it.
 func (p pair) distance(length func(a, b sim.Vec) float64) script.Curve {
+	line := p.ruler(length)
 	return func(from, to sim.Time) script.Interval {
-		s := p.passage(from, to, length)
+		s := line.passage(from, to)
 		slack := s.shift / 2
 		if s.clearance > 0 {
 			slack = min(slack, fp.Unfused(safety*s.shift*s.shift/s.clearance/8))
@@ -180,14 +230,10 @@ func (p pair) sensedDistance() script.Curve {
 // measure is a number at any time, such as the bearing of a pair.
 type measure func(sim.Time) float64
 
-// compassStray bounds the stray of a direction over the ground, in degrees.
-func (p pair) compassStray(from, to sim.Time) float64 {
-	return stray(p.levelled().passage(from, to, p.space.Distance).turn()) / degree
-}
-
 func (p pair) bearing(at measure) script.Curve {
+	overGround := p.levelled().ruler(p.space.Distance)
 	return func(from, to sim.Time) script.Interval {
-		return onCompass(at(from), at(to), p.compassStray(from, to), 0)
+		return onCompass(at(from), at(to), stray(overGround.passage(from, to).turn())/degree, 0)
 	}
 }
 
@@ -219,8 +265,9 @@ func onCompass(first, last, slack, low float64) script.Interval {
 
 // aspect returns the curve of an angle between two directions, which bends at 0 and 180 degrees.
 func (p pair) aspect(at measure) script.Curve {
+	overGround := p.levelled().ruler(p.space.Distance)
 	return func(from, to sim.Time) script.Interval {
-		turn := p.levelled().passage(from, to, p.space.Distance).turn()
+		turn := overGround.passage(from, to).turn()
 		first, last := at(from), at(to)
 		slack := fp.Unfused(turn / degree)
 		if slack < first && first < 180-slack {
@@ -233,9 +280,10 @@ func (p pair) aspect(at measure) script.Curve {
 
 // elevation returns the curve of an angle above the horizontal, which bends straight overhead.
 func (p pair) elevation(at measure) script.Curve {
+	slant, level := p.ruler(p.slantRange), p.levelled().ruler(p.space.Distance)
 	return func(from, to sim.Time) script.Interval {
-		turn := p.passage(from, to, p.slantRange).turn()
-		overGround := p.levelled().passage(from, to, p.space.Distance).turn()
+		turn := slant.passage(from, to).turn()
+		overGround := level.passage(from, to).turn()
 		x := script.Between(at(from), at(to), min(turn, stray(max(turn, overGround)))/degree)
 		return script.Interval{Low: max(x.Low, -90), High: min(x.High, 90)}
 	}
@@ -245,8 +293,9 @@ func (p pair) elevation(at measure) script.Curve {
 func (p pair) rangeRate(at measure) script.Curve {
 	m := p.reported
 	speed := fp.Unfused(p.space.Speed(m)*(1+max(m.From.Z, 0)/spatial.EarthRadius)) + math.Abs(m.Vel.Z)
+	line := p.ruler(p.slantRange)
 	return func(from, to sim.Time) script.Interval {
-		s := p.passage(from, to, p.slantRange)
+		s := line.passage(from, to)
 		return script.Between(at(from), at(to), fp.Unfused((s.speeds+speed)*min(stray(s.turn()), 2)))
 	}
 }

@@ -142,17 +142,16 @@ func (s *Slot) refuseMissedChange(n Number) {
 }
 
 // refuseRivalCommand refuses a setting whose changes would undo a command for the same value, where
-// the author cannot be taken to mean that: the setting changes by itself, or a script restores it
-// and so expects the command to last. A rota is exempt from the first, since each row begins a
-// shift.
+// the author cannot be taken to mean that: a script restores it and so expects the command to last,
+// or it is a drain that changes by itself, and would end a filling half way.
 func (s *Slot) refuseRivalCommand(f reflect.StructField, n Number) {
 	command := firstWith(s.members, func(m *Member) bool { return m.name == f.Tag.Get("command") })
 	if command == nil || command.uses == nil {
 		return
 	}
-	isRota := s.part.Name == "resource" && n.expr.Clocked
+	endsFilling := s.part.Role == StoreRole && n.drifts()
 	isRestored := slices.ContainsFunc(command.uses, func(u Use) bool { return u.at.PassesOnly(n.node.Text()) })
-	if !isRestored && (isRota || !n.drifts()) {
+	if !isRestored && !endsFilling {
 		return
 	}
 	call := s.name + "." + command.name

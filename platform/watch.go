@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -21,6 +22,8 @@ type watcher struct {
 	radius   float64
 	// told is called when another platform has changed.
 	told func(p *Platform, other sim.EntityID)
+	// only, unless nil, is the one platform that matters at present.
+	only *script.Expr
 	// reach and period follow from the radius and the speed limit.
 	reach  float64
 	period sim.Duration
@@ -36,6 +39,27 @@ func (v *watcher) nextReview(now, since sim.Time) sim.Time {
 		}
 	}
 	return now.Add(v.period)
+}
+
+// hearOfChange handles the news that a platform has changed. A variable may hold any platform, so all
+// tell its watcher, and most of that news can leave the conditions alone.
+func (p *Platform) hearOfChange(_ sim.None) {
+	other := p.context.Source()
+	p.isUnconcerned = slices.ContainsFunc(p.template.watchers, func(v *watcher) bool {
+		return v.only != nil && v.only.IsVariable
+	})
+	for _, v := range p.template.watchers {
+		p.isUnconcerned = p.isUnconcerned && !v.isConcerned(p, other)
+		v.told(p, other)
+	}
+}
+
+func (v *watcher) isConcerned(p *Platform, other sim.EntityID) bool {
+	if v.only != nil {
+		return sim.EntityID(v.only.Handle(&p.frame)) == other
+	}
+	seen, ok := p.context.See(other)
+	return !ok || p.world.Includes(v.whom, p.world.TemplateOf(&seen))
 }
 
 // audience is the watchers that the platforms of a template must tell of a change.

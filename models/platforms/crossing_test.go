@@ -124,6 +124,23 @@ platforms: [{template: ship, at: {lat: %s, lon: 179 deg}}]
 	}
 }
 
+func TestAConditionFollowsThePlatformInAVariable(t *testing.T) {
+	r := caseOf(t, `
+end: 1000 s
+templates:
+  ship:
+    vars: {leaves: 0 s}
+    parts: {move: {is: mover, speed: 1 m/s}}
+    rules: [{on: start, after: leaves, do: move.head(90 deg)}]
+  post:
+    vars: {foe: A}
+    rules: [{at: 200 s, do: foe = B}, {when: foe.position.x > 150 m, do: "observe(passed, now)"}]
+platforms: [{template: ship, name: A}, {template: ship, name: B, vars: {leaves: 300 s}}, {template: post}]
+`).Run(2)
+	r.Expect("passed.min", 150, 1e-6)
+	r.Expect("passed.max", 450, 1e-6)
+}
+
 func TestDueNorthIsZeroAtAnyLongitude(t *testing.T) {
 	r := caseOf(t, `
 end: 1 min

@@ -149,6 +149,8 @@ type Expr struct {
 	Threshold *Threshold
 	// Powers follows the two quantities that a scope marks through products and quotients.
 	Powers Powers
+	// IsVariable is set for a field of Frame.Self, which can be read at any time.
+	IsVariable bool
 	// Assign, if the expression is a variable, compiles the storing of a value of its type.
 	Assign func(value *Expr) func(*Frame)
 

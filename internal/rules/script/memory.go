@@ -160,6 +160,7 @@ func Copy(to, from unsafe.Pointer, size uintptr) {
 func (field Field) Variable() *Expr {
 	self := func(f *Frame) unsafe.Pointer { return f.Self }
 	e := field.LoadSteady(self)
+	e.IsVariable = true
 	e.Assign = func(value *Expr) func(*Frame) { return field.Store(self, value) }
 	at := field.Offset
 	if field.Type.Kind == Number && field.Held == AsFloat {

@@ -20,6 +20,8 @@ const (
 	// maxStrides limits one search. It then returns the time that it has reached, and goes on in
 	// the event at that time.
 	maxStrides = 300
+	// usualStrides is enough to find a plain crossing.
+	usualStrides = 60
 	// negligible is the share of two numbers by which their bounds may be off through rounding.
 	negligible = 1e-10
 )
@@ -78,7 +80,9 @@ func search(f *Frame, until sim.Time, judge func(from, to sim.Time) verdict, unc
 // holds now.
 func NextPassing(f *Frame, lower, upper Curve, until sim.Time, isBelow func(*Frame) bool) sim.Time {
 	gapAt := func(t sim.Time) float64 { return upper(t, t).Low - lower(t, t).Low }
+	strides := 0
 	judge := func(from, to sim.Time) verdict {
+		strides++
 		x, y := lower(from, to), upper(from, to)
 		gap := boundDifference(y, x)
 		rounding := negligible * max(x.size(), y.size())
@@ -89,7 +93,7 @@ func NextPassing(f *Frame, lower, upper Curve, until sim.Time, isBelow func(*Fra
 			return turns
 		case gap.Low >= -rounding || gap.isUnknown():
 			return grazes
-		case gap.Rough || to.Sub(from) < longestBlindStride:
+		case gap.Rough || strides < usualStrides || to.Sub(from) < shortestStride:
 			return doubtful
 		}
 		// Bounds cannot see that two numbers move together, such as two ways to write one distance.

@@ -183,6 +183,8 @@ func (m *mover) sweepWaypoint(t *moverTask) (sim.Vec, bool) {
 	c := m.chartOf(t)
 	outline := m.sweptOutline(t)
 	n, edge := sweepStrips(&c, outline, t.Size)
+	// A leg along the very border would leave it to rounding whether the mover is inside the area.
+	const inset = 1e-7
 	for ; ; t.Step++ {
 		i, ok := t.Repeat.index(t.Step, 2*fp.Int64(n))
 		if !ok {
@@ -193,9 +195,9 @@ func (m *mover) sweepWaypoint(t *moverTask) (sim.Vec, bool) {
 		switch {
 		case low > high:
 		case i%4 == 0 || i%4 == 3:
-			return c.position(x(0.5), low), true
+			return c.position(x(0.5), low+inset), true
 		default:
-			return c.position(x(0.5), high), true
+			return c.position(x(0.5), high-inset), true
 		}
 	}
 }
