@@ -101,13 +101,13 @@ func TestMistakesWithTheClockAreNamed(t *testing.T) {
 	const start = "start: 2025-01-03 06:00"
 	onCalendar(t, "", `{at: 0 s, do: print(weekday)}`).Refused(`as in "start: 2025-01-06"`)
 	for rule, want := range map[string]string{
-		`when: time_of_day == 8 h, do: pass`:              "cannot be found",
+		`when: time_of_day * 3 == 8 h, do: pass`:          "cannot be found",
 		`when: time_of_day > 8, do: pass`:                 "give it a unit",
 		`when: weekday == Monday, do: pass`:               `"Monday"`,
 		`at: 0 s, do: print(once(time_of_day))`:           "does not repeat every day",
-		`at: 0 s, do: print(staff(time_of_day + 1 h))`:    "does not start at midnight",
-		`at: 0 s, do: "t = time_of_day; print(staff(t))"`: "does not start at midnight",
-		`at: 0 s, do: print(staffed(time_of_day))`:        "does not start at midnight",
+		`at: 0 s, do: print(staff(time_of_day + 1 h))`:    "is not the time of day in this run",
+		`at: 0 s, do: "t = time_of_day; print(staff(t))"`: "is not the time of day in this run",
+		`at: 0 s, do: print(staffed(time_of_day))`:        "is not the time of day in this run",
 		`at: 0 s, do: print(rota(weekday))`:               "look it up with now",
 		`at: 0 s, do: print(long(weekday))`:               `has the key "Caturday"`,
 		`at: 0 s, do: print(twice(weekday))`:              "share a day",

@@ -3,6 +3,7 @@ package platform
 import (
 	"reflect"
 
+	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/internal/rules/script"
@@ -239,6 +240,8 @@ func (c *compiler) defineKinds() {
 	for _, t := range w.templates {
 		t.orderStarts()
 		t.listTested()
+		// The oldest checkpoints do not describe their states, which therefore cannot gain a field.
+		t.hasPace = !c.doc.Predates(ruleset.Release5e4d374)
 		t.addUndigestedFields()
 		t.kind = sim.DefineKindOf[core](c.builder, t.name, t.doc, t.stateType())
 		w.byKind[t.kind.Number()] = t

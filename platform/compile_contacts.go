@@ -108,7 +108,8 @@ func (s *sighted) markUnknown(record, value *script.Expr) {
 }
 
 func (s *sighted) hideIfMissing(record *script.Expr, field script.Field, value *script.Expr) {
-	memory, isMissing, at := record.Record, s.missing(), field.Offset
+	memory, isMissing := record.Record, s.missing()
+	at := field.Offset
 	if field.Type.Kind == script.Position {
 		value.Vec = func(f *script.Frame) sim.Vec {
 			if r := memory(f); !isMissing(r) {
@@ -198,7 +199,8 @@ func (s *sighted) addDerived() {
 	add("speed", "its speed", func(record *script.Expr, _ script.Scope) *script.Expr {
 		w.compiler.currentRule.noteMotionOf(s.layout)
 		e := s.derived(record, "m/s", func(_ *Platform, c *Contact) float64 { return w.Speed(c.Motion, c.Time) })
-		if path := s.path(record); record.Keeps != nil {
+		if record.Keeps != nil {
+			path := s.path(record)
 			e.Next = func(f *script.Frame) sim.Time {
 				m, until := path(f)
 				return min(until, nextStartOrStop(m, f.Now))

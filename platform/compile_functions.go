@@ -304,7 +304,8 @@ func (s *scope) known(c *script.Call) *script.Expr {
 		return c.Report("write, for example, known(it.speed)",
 			"known needs a number, a position or a name, not %v", value.Type)
 	}
-	if hasValue := e.Bool; value.Absent != nil {
+	if value.Absent != nil {
+		hasValue := e.Bool
 		e.Bool = func(f *script.Frame) bool { return !value.Absent(f) && hasValue(f) }
 	}
 	if value.Drifts() {

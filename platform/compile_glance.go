@@ -42,6 +42,7 @@ func (s *scope) watcherOf(of *script.Expr, radius float64) *watcher {
 // the time until which no other change comes, or nil if that is not known.
 func (s *scope) follow(e, of *script.Expr) func(*script.Frame) sim.Time {
 	v := s.watcherOf(of, math.Inf(1))
+	v.follows = true
 	e.OnAwait = slices.Concat(e.OnAwait, of.OnAwait, []func(){sync.OnceFunc(func() { addWatcher(v) })})
 	if of.Drifts() && of.Next == nil {
 		return nil
@@ -179,7 +180,8 @@ func (s *scope) distance(call *script.Call) *script.Expr {
 	}
 	// Only a comparison with a level can do without news from the other at any distance.
 	isKnown := !b.expr.Drifts() || (b.expr.Next != nil && b.expr.OnAwait == nil)
-	if c.ownPositions[a.expr] && isKnown {
+	missesNews := b.glance != nil && s.template.hides // since those nearby would not find it
+	if c.ownPositions[a.expr] && isKnown && !missesNews {
 		e.Cross = func(highest float64) func(*script.Frame, float64) sim.Time {
 			return s.crossing(b, highest)
 		}

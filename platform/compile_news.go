@@ -77,7 +77,7 @@ func (t *template) takeNotices() {
 		return
 	}
 	c.limits.sends = SendsAnywhere
-	n.roll = (&Slot{compiler: c, template: t}).Roll()
+	n.roll = t.roll()
 	n.reader = State[newsReader]{t, t.addField("news", reflect.TypeFor[newsReader]())}
 	// Like any event, a look ends with a test of the conditions and settings.
 	n.look = defineEvent(c, t.name+".look", sim.State, func(p *Platform, _ sim.None) {

@@ -119,7 +119,8 @@ func (ch *chain) extend(l *link) {
 		// A radio does not reach its own platform, and the type that the action sends is no answer.
 		isAsked := func(own command) bool { return own.Message == u.Message && own.isByRadio() }
 		isAnswer := !l.isHome && !slices.ContainsFunc(ch.links[0].commands, isAsked)
-		if home := ch.links[0].template; isAnswer || !u.isByRadio() {
+		if isAnswer || !u.isByRadio() {
+			home := ch.links[0].template
 			ch.rouse(l, home, true, u.deliveryIn(home))
 		}
 	}

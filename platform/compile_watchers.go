@@ -63,6 +63,13 @@ func (t *template) addAudience(v *watcher) {
 	a, by := &t.audience, v.template
 	a.reach = max(a.reach, v.reach)
 	t.looks.raise(v.reach, v.at.Path())
+	follows := func(v *watcher) bool { return v.follows && t.world.Includes(v.whom, t.handle) }
+	if slices.ContainsFunc(by.watchers, follows) {
+		if roll := by.roll(); !slices.Contains(a.rolls, roll) {
+			a.rolls = append(a.rolls, roll)
+		}
+		return
+	}
 	if by.spawned || by.count > maxFew {
 		a.kinds |= by.kind.Set()
 		return

@@ -75,7 +75,8 @@ func (w *Watch) Expects() { w.expects = true }
 // Expected reports whether the watch still awaits its first look, which comes one lookahead after the
 // start of the run. If so, it returns the listed platforms that start in the zone, at rest and by ID.
 func (w *Watch) Expected(p *Platform) (contacts []Contact, isEarly bool) {
-	s, lookahead, now := w.state.Of(p), p.world.lookahead, p.Now()
+	s := w.state.Of(p)
+	lookahead, now := p.world.lookahead, p.Now()
 	isEarly = s.Since < sim.Time(lookahead) && s.Review == s.Since.Add(lookahead) && !p.world.instant
 	if !isEarly || !w.expects || p.context == nil || p.waitsForLook {
 		return nil, false

@@ -114,7 +114,8 @@ func (p *Platform) nextOvertaking(nearest sim.Motion, others iter.Seq[sim.Motion
 // only a few at a time, since the caller needs few of a crowd.
 func (p *Platform) rivals(nearest sim.Motion, others iter.Seq[sim.Motion]) iter.Seq[rival] {
 	const batch = 32
-	w, now, own := p.world, p.Now(), p.Position()
+	w, now := p.world, p.Now()
+	own := p.Position()
 	least := w.Range(own, w.space.Position(nearest, now))
 	closing := fp.Unfused(2*w.fastest(p.core.Motion, now)) + w.fastest(nearest, now)
 	return func(yield func(rival) bool) {

@@ -17,6 +17,10 @@ func (s *Slot) Moves(speed float64) {
 // stands for the whole space, and makes every region hold a copy of every platform.
 func (s *Slot) Looks(radius float64) { s.template.looks.raise(radius, s.at.Path()) }
 
+// Hides declares that the part calls Platform.Hide. Conditions on other platforms then stay exact
+// while its platform is dormant, for which they need the whole space as their range.
+func (s *Slot) Hides() { s.template.hides = true }
+
 // Spawns declares how far from its platform the part spawns others, in metres. Infinity stands for
 // the whole space.
 func (s *Slot) Spawns(radius float64) {

@@ -31,6 +31,8 @@ func (s *Slot) Roll() *Roll {
 	return rolls[s.template.number]
 }
 
+func (t *template) roll() *Roll { return (&Slot{compiler: t.compiler, template: t}).Roll() }
+
 // All returns the platforms, in an order that is the same in every layout. The caller must not
 // change the slice.
 func (r *Roll) All(p *Platform) []sim.EntityID { return r.group.Members(p.context) }

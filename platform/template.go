@@ -4,7 +4,6 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/program/schema"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -104,6 +103,8 @@ type template struct {
 	parents []*template
 	// spawnedFrom has a bit for each template from which it can descend.
 	spawnedFrom uint64
+	// hides is set by Slot.Hides.
+	hides bool
 	// unseen is set if its platforms do not publish; see findUnseen.
 	unseen bool
 	// removes is set if one of its scripts calls remove.
@@ -149,8 +150,6 @@ func (t *template) addStatistics() {
 	if t.setters != nil {
 		fields = append(fields, reflect.StructField{Name: "Levels", Type: reflect.ArrayOf(len(t.setters), level)})
 	}
-	// The oldest checkpoints do not describe their states, which therefore cannot gain a field.
-	t.hasPace = !t.compiler.doc.Predates(ruleset.Release5e4d374)
 	if t.hasPace {
 		fields = append(fields, reflect.StructField{Name: "Pace", Type: reflect.TypeFor[pace](), Tag: `default:""`})
 	}

@@ -24,6 +24,8 @@ type watcher struct {
 	told func(p *Platform, other sim.EntityID)
 	// only, unless nil, is the one platform that matters at present.
 	only *script.Expr
+	// follows is set if a condition depends on the other platform at any distance.
+	follows bool
 	// reach and period follow from the radius and the speed limit.
 	reach  float64
 	period sim.Duration
@@ -68,6 +70,8 @@ type audience struct {
 	kinds sim.KindSet
 	few   []sim.EntityID
 	reach float64
+	// rolls lists those that follow it anywhere. Unlike a query, a roll has the dormant ones too.
+	rolls []*Roll
 }
 
 // maxFew is the most platforms of a template that an audience lists by ID.
@@ -75,6 +79,13 @@ const maxFew = 32
 
 func (p *Platform) tellWatchers() {
 	a, w := &p.template.audience, p.world
+	for _, roll := range a.rolls {
+		for _, id := range roll.All(p) {
+			if id != p.ID() {
+				w.told.Send(p.context, id, w.lookahead, sim.None{})
+			}
+		}
+	}
 	for _, id := range a.few {
 		if s, ok := p.context.See(id); ok && s.Distance <= a.reach {
 			w.told.Send(p.context, id, w.lookahead, sim.None{})

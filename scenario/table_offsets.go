@@ -68,7 +68,11 @@ type clockChange struct {
 // changes returns the changes of the clocks in their order. It returns none if the offsets differ in
 // another way, as in a table with dates from several places.
 func (w *offsetWatch) changes() (changes []clockChange) {
-	const leastApart, largestStep, endOfNight = 20 * 24 * time.Hour, 3600, 4
+	const (
+		leastApart  = 20 * 24 * time.Hour
+		largestStep = 3600 // s
+		endOfNight  = 4    // o'clock
+	)
 	var dates []clockChange
 	for r := range maps.Values(w.days) {
 		for _, text := range [][]byte{r.first, r.last} {

@@ -91,7 +91,7 @@ func TestHabitsAreAnsweredWithWhatToWrite(t *testing.T) {
 }
 
 func TestAMissingContactIsNotAtTheOrigin(t *testing.T) {
-	const parts = "{parts: {move: {is: mover, speed: 1 kt}, eye: {is: sensor, range: 1 km}}, "
+	const parts = "{parts: {move: {is: mover, speed: 1 kt}, eye: {is: sensor, range: 1 km, sees: a}}, "
 	single(t, parts+"rules: [{at: 0 s, if: eye.nearest.distance == inf, do: count(x)}]}", "").Run().Expect("x", 1, 0)
 	_, err := single(t, parts+"rules: [{at: 0 s, do: move.go(eye.nearest)}]}", "").Try(node.Options{Regions: 1, Workers: 1})
 	if err == nil || !strings.Contains(err.Error(), "there is no such contact") {

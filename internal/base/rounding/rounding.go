@@ -120,8 +120,8 @@ func isWhole(x float64) bool { return x == math.Trunc(x) }
 // Sum returns a + b. If both are short decimal numbers, or a is a multiple of b, the result is as
 // accurate as if it had been written down, so that any number of such steps leaves no error.
 func Sum(a, b float64) float64 {
-	if sum := a + b; isWhole(a) && isWhole(b) {
-		return sum
+	if isWhole(a) && isWhole(b) {
+		return a + b
 	}
 	return sumOfFractions(a, b)
 }

@@ -13,7 +13,7 @@ type Clock struct{ wallclock.Clock }
 
 // Now compiles the time since the start.
 func Now() *Expr {
-	return &Expr{Type: NumberOf("s"), Clocked: true,
+	return &Expr{Type: NumberOf("s"), Clocked: true, isNow: true,
 		Rate:   func(*Frame) float64 { return 1 },
 		Number: func(f *Frame) float64 { return f.Now.Seconds() }}
 }

@@ -25,7 +25,8 @@ func (t Type) Precision() rounding.Precision {
 func precisionOf(a, b *Expr) rounding.Precision { return max(a.Type.Precision(), b.Type.Precision()) }
 
 func equalNumbers(a, b *Expr) func(*Frame) bool {
-	x, y, p := a.Number, b.Number, precisionOf(a, b)
+	x, y := a.Number, b.Number
+	p := precisionOf(a, b)
 	if b.Const {
 		level := y(nil)
 		return func(f *Frame) bool { return p.Equal(x(f), level) }
@@ -35,7 +36,8 @@ func equalNumbers(a, b *Expr) func(*Frame) bool {
 
 // order compiles a comparison of numbers by <, <=, > or >=.
 func order(op syntax.Token, a, b *Expr) func(*Frame) bool {
-	x, y, p := a.Number, b.Number, precisionOf(a, b)
+	x, y := a.Number, b.Number
+	p := precisionOf(a, b)
 	if b.Const && !math.IsInf(y(nil), -1) {
 		edge := edgeOf(op, p, y(nil))
 		if op == syntax.LT || op == syntax.LE {

@@ -72,6 +72,19 @@ func (e *Expr) nextChange(op syntax.Token, a, b *Expr) {
 	}
 }
 
+// ordered compiles a comparison by <, <=, > or >= that no script has written.
+func ordered(op syntax.Token, a, b *Expr) *Expr {
+	e := (&Expr{Type: Type{Kind: Bool}, Bool: order(op, a, b)}).From(a, b)
+	e.nextChange(op, a, b)
+	return e
+}
+
+// showsEachTick reports whether e is the clock, and so comes to equal a steady level. Any other
+// number that drifts may pass the level between two ticks.
+func (e *Expr) showsEachTick(level *Expr) bool {
+	return (e.isNow || e.isTimeOfDay) && !level.Drifts()
+}
+
 // Crossing compiles the search for the next time at which x may come to a level, pass it or leave
 // it. That is when the conditions "x < level" and "x > level" would be tested again. reaches is
 // false if x may jump over the level. Crossing returns nil if no condition can wait for x.
@@ -84,11 +97,7 @@ func Crossing(x *Expr) func(f *Frame, level float64) (at sim.Time, reaches bool)
 	}
 	return func(f *Frame, level float64) (sim.Time, bool) {
 		limit := Constant(x.Type, level)
-		next := func(op syntax.Token) sim.Time {
-			e := (&Expr{Bool: order(op, x, limit)}).From(x)
-			e.nextChange(op, x, limit)
-			return e.Next(f)
-		}
+		next := func(op syntax.Token) sim.Time { return ordered(op, x, limit).Next(f) }
 		at := min(next(syntax.LT), next(syntax.GT))
 		return at, x.Rate != nil || (at != sim.Never && reaches(f, x, level, at))
 	}

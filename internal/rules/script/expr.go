@@ -195,6 +195,8 @@ type Expr struct {
 	// fleeting is set if the text of the expression draws random numbers or reads Frame.It, so that
 	// Next must not compute it.
 	fleeting bool
+	// isNow is set for the time since the start itself.
+	isNow bool
 	// isTimeOfDay is set for the time of day itself, and usesTimeOfDay also for a number that is
 	// computed from it.
 	isTimeOfDay, usesTimeOfDay bool

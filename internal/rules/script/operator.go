@@ -193,6 +193,8 @@ func compare(at Place, op syntax.Token, a, b *Expr) *Expr {
 		e.Bool = equalNumbers(a, b)
 		if b.Const && math.IsInf(b.Number(nil), 0) { // a number can only jump to inf
 			e.Next = NextJump(a)
+		} else if a.showsEachTick(b) || b.showsEachTick(a) {
+			e.Next = nextOfAny([]*Expr{ordered(syntax.LE, a, b), ordered(syntax.GE, a, b)})
 		}
 	case op == syntax.EQL && kind == Bool:
 		e.Bool = equal(a.Bool, b.Bool)
@@ -278,7 +280,8 @@ func arithmetic(at Place, op syntax.Token, a, b *Expr) *Expr {
 		e.Number = func(f *Frame) float64 { return p.Remainder(x(f), y(f)) }
 		e.Within(min(0, bLow), max(0, bHigh))
 	}
-	if low, high := e.Range(); e.Type.Dim == (units.Dim{}) {
+	if e.Type.Dim == (units.Dim{}) {
+		low, high := e.Range()
 		e.widen(rounding.Plain(low), rounding.Plain(high))
 	}
 	if isProduct := op == syntax.STAR || op == syntax.SLASH; !isProduct || e.Type.Dim == (units.Dim{}) {

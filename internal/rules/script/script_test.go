@@ -264,7 +264,7 @@ func TestALinearConditionChangesAtTheTickThatItNames(t *testing.T) {
 }
 
 func TestAConditionThatCannotBeWaitedForIsRefused(t *testing.T) {
-	for _, text := range []string{"now == 5 s", "now % (2 s) == 1 s", "chance(0.5)", "now in [1 s, 2 s]"} {
+	for _, text := range []string{"3 * now == 5 s", "now % (2 s) == 1 s", "chance(0.5)", "now in [1 s, 2 s]"} {
 		var problems []string
 		source := sourceOf(text, &problems)
 		source.Warn = func(offset int, code, help, problem string) {

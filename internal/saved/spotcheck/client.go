@@ -107,10 +107,11 @@ func (sc *Scenario) CheckClient(ctx context.Context, c *Client) error {
 	} else if err != nil {
 		return err
 	}
-	if err := c.compare(again, m, end); !isCorrected {
-		return err
+	difference := c.compare(again, m, end)
+	if isCorrected {
+		return nil
 	}
-	return nil
+	return difference
 }
 
 // lacksCorrection reports whether simnode has corrected the results of p since the client's release.

@@ -104,6 +104,7 @@ func AggregatePart() platform.Part {
 
 func installAggregate(slot *platform.Slot, set *aggregateSettings) {
 	slot.Adjustable("spread")
+	slot.Hides()
 	a := &aggregate{aggregateSettings: set, slot: slot, state: platform.DefineState[aggregateState](slot),
 		hasSplit:  platform.DefineSignal[sim.None](slot, "split", "it has become dormant, and its members are about to start"),
 		hasMerged: platform.DefineSignal[sim.None](slot, "merged", "it is whole again")}
@@ -190,6 +191,9 @@ func (a *aggregate) register() {
 	slot.Guests(w.TemplateName(slot.Template())+"_member", func(guest *platform.Slot) {
 		if guest.Template() == a.Members {
 			a.member = installMember(guest, a, (*all)[a.Members])
+			if a.Keep {
+				guest.Hides()
+			}
 		}
 	})
 }
