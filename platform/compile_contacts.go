@@ -227,7 +227,8 @@ func (s *sighted) addDerived() {
 		e := &script.Expr{Type: script.HandleOf(relationName), Handle: func(f *script.Frame) uint64 {
 			return uint64(platformOf(f).Relation((*Contact)(unsafe.Add(record.Record(f), s.contact)).Side))
 		}}
-		if e.DriftsWith(record); record.Keeps != nil {
+		e.DriftsWith(record)
+		if record.Keeps != nil {
 			e.Next = record.Keeps
 		}
 		return e
