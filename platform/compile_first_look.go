@@ -34,8 +34,8 @@ func (t *template) watchOf(s *Slot) *Watch {
 	return firstWith(t.watches, func(w *Watch) bool { return w.slot == s })
 }
 
-// afterFirstLook returns a condition that is false while the sensors that it reads have found nothing
-// and may not have looked yet. Otherwise eye.count == 0 would be true at the start of every run.
+// afterFirstLook returns a condition that is false until the sensors that it reads have all had
+// their first look. Otherwise eye.count == 0 would be true at the start of every run.
 func (t *template) afterFirstLook(condition script.Reading, sightings []sighting) *script.Expr {
 	condition.Expr = t.followPostings(condition.Expr, sightings)
 	var watches []*Watch
@@ -49,8 +49,8 @@ func (t *template) afterFirstLook(condition script.Reading, sightings []sighting
 	}
 	world := t.world
 	isBlind := func(f *script.Frame) bool {
-		hasLooked := func(w *Watch) bool { return !w.isEmptyWhileWorking(platformOf(f)) }
-		return f.Now <= sim.Time(world.lookahead) && !slices.ContainsFunc(watches, hasLooked)
+		mayLack := func(w *Watch) bool { return w.mayLackContacts(platformOf(f)) }
+		return f.Now <= sim.Time(world.lookahead) && slices.ContainsFunc(watches, mayLack)
 	}
 	plain := condition.Expr
 	holds := func(f *script.Frame) bool { return plain.Bool(f) && !isBlind(f) }

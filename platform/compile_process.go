@@ -31,8 +31,13 @@ func (t *template) compileProcesses() {
 				node.Errorf("give some to other templates", "a template has at most %d processes", maxProcesses)
 				return
 			default:
-				changes := t.compiler.scripts.Changes(func() { t.compileProcess(node, len(scripts) > 1) })
-				t.processes[len(t.processes)-1].changes = changes
+				var changes []script.Change
+				body := t.compiler.scripts.Read(func() *script.Expr {
+					changes = t.compiler.scripts.Changes(func() { t.compileProcess(node, len(scripts) > 1) })
+					return nil
+				})
+				pr := t.processes[len(t.processes)-1]
+				pr.changes, pr.reads = changes, body.Names
 			}
 		}
 	}

@@ -194,6 +194,7 @@ func (r *rule) compileBody(t *template, in *scope, test *script.Expr, name strin
 			}
 			return nil
 		})
+		r.reads = body.Names
 		act = r.watched(t, act)
 		record := in.it
 		if in.periodic != nil {

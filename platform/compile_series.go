@@ -151,6 +151,16 @@ func (s *scope) count(c *script.Call) *script.Expr {
 	})
 }
 
+// onlyRecords marks a function that writes statistics. A process decides nothing by its arguments.
+func onlyRecords(compile func(*scope, *script.Call) *script.Expr) func(*scope, *script.Call) *script.Expr {
+	return func(s *scope, c *script.Call) *script.Expr {
+		if s.template == nil || s.template.processOf(s.compiler.currentRule) == nil {
+			return compile(s, c)
+		}
+		return s.compiler.scripts.Unread(func() *script.Expr { return compile(s, c) })
+	}
+}
+
 func (s *scope) observe(c *script.Call) *script.Expr {
 	c.Takes("name", "value", "label")
 	return s.write(c, "value", sim.OpSet)

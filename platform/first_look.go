@@ -13,9 +13,13 @@ import (
 
 // This file has what a run needs of compile_first_look.go.
 
-func (w *Watch) isEmptyWhileWorking(p *Platform) bool {
+// mayLackContacts reports whether the watch may still find more at the end of the first lookahead.
+// It hears of the others one by one, before its own review, or with lookahead 0 as they start.
+func (w *Watch) mayLackContacts(p *Platform) bool {
+	s := w.state.Of(p)
 	isInside := func(o watched) bool { return o.Inside }
-	return w.slot.Working(p) && !slices.ContainsFunc(w.state.Of(p).Others, isInside)
+	hasReviewed := !p.world.instant && s.Review > p.Now() && slices.ContainsFunc(s.Others, isInside)
+	return w.slot.Working(p) && !hasReviewed
 }
 
 // listing holds how the platforms of an entry start.

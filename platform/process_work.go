@@ -30,27 +30,36 @@ type Work struct {
 	interrupted *signal
 	// isPolled is set if the process reads between its waits whether the part is interrupted.
 	isPolled bool
-	// isFollowed is set if a setting reads that, and so may stop what the process waits for.
+	// isFollowed is set if that reaches a setting or a command, which may stop what the process
+	// waits for.
 	isFollowed bool
 }
 
 // Work is for a part whose command begins work that the signal interrupted stops. The attributes
 // tell whether that has happened. isHandled is set if the scripts see to an interruption by
-// themselves. Otherwise work is nil unless one process does the work.
+// themselves, which for a process means that they change something that it reads. Otherwise work is nil unless one process does the work.
 func (a *Attention) Work[T any](
 	command *Member, interrupted Signal[T], attributes ...string,
 ) (work *Work, isHandled bool) {
 	pr := a.worker(command)
 	tells := func(name string) bool { return slices.Contains(attributes, name) }
-	if a.isActedOn(pr, func(s *signal) bool { return s == interrupted.s }, tells) {
-		return nil, true
-	}
+	t := a.slot.template
 	work = &Work{slot: a.slot, process: pr, interrupted: interrupted.s}
+	if actors := a.actors(pr, func(s *signal) bool { return s == interrupted.s }, tells); len(actors) > 0 {
+		if pr == nil {
+			return nil, true
+		}
+		for _, name := range t.effectsOf(actors, pr) {
+			if slices.Contains(pr.reads, name) {
+				return nil, true
+			}
+			work.isFollowed = work.isFollowed || t.slot(name) != nil || slices.Contains(t.settingsRead, name)
+		}
+	}
 	for _, r := range a.readings {
 		work.isFollowed = work.isFollowed || (tells(r.name) && r.by == nil)
 		work.isPolled = work.isPolled || (tells(r.name) && pr != nil && r.by == pr.rule && !r.isInWait)
 	}
-	t := a.slot.template
 	if pr == nil {
 		isRecorded := slices.ContainsFunc(a.readings, func(r attributeReading) bool { return tells(r.name) })
 		return nil, work.isFollowed || interrupted.Heard(t.handle) || (isRecorded && !a.timesWork())

@@ -32,6 +32,9 @@ type rule struct {
 	trigger, test script.Reading
 	// changes holds what the action changes.
 	changes []script.Change
+	// reads holds the variables and parts that the script names, other than to assign them. For a
+	// process, it omits those that are only recorded.
+	reads []string
 	// attributes holds those of parts that the key when reads.
 	attributes []*Member
 	// posted holds the postings that the key when reads.

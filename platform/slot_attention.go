@@ -52,18 +52,37 @@ func (t *template) processOf(r *rule) *process {
 	return firstWith(t.processes, func(pr *process) bool { return pr.rule == r })
 }
 
-// isActedOn reports whether a script other than a process, which may be nil, names one of the
-// events or attributes that pass the tests. A rule that only records statistics does not count.
-func (a *Attention) isActedOn(except *process, event func(*signal) bool, attribute func(string) bool) bool {
-	reads := func(r *rule) bool {
-		return slices.ContainsFunc(a.readings, func(o attributeReading) bool { return o.by == r && attribute(o.name) })
-	}
-	ruleActs := func(r *rule) bool {
-		return r.changes != nil && (reads(r) || slices.ContainsFunc(r.triggers, event))
-	}
-	processActs := func(pr *process) bool { return pr != except && (reads(pr.rule) || pr.awaitsEvent(event)) }
+// actors returns the scripts other than a process, which may be nil, that name one of the events or
+// attributes that pass the tests. A rule that only records statistics does not count.
+func (a *Attention) actors(except *process, event func(*signal) bool, attribute func(string) bool) []*rule {
 	t := a.slot.template
-	return slices.ContainsFunc(t.rules, ruleActs) || slices.ContainsFunc(t.processes, processActs)
+	return slices.DeleteFunc(t.scripts(), func(r *rule) bool {
+		reads := slices.ContainsFunc(a.readings, func(o attributeReading) bool { return o.by == r && attribute(o.name) })
+		if pr := t.processOf(r); pr != nil {
+			return pr == except || !(reads || pr.awaitsEvent(event))
+		}
+		return r.changes == nil || !(reads || slices.ContainsFunc(r.triggers, event))
+	})
+}
+
+// effectsOf returns the variables and parts that some scripts change, also through other scripts
+// than the given process.
+func (t *template) effectsOf(scripts []*rule, except *process) (names []string) {
+	isChanged := func(name string) bool { return slices.Contains(names, name) }
+	isOfChangedPart := func(s *signal) bool {
+		return slices.ContainsFunc(t.slots, func(slot *Slot) bool { return isChanged(slot.name) && slices.Contains(slot.signals, s) })
+	}
+	for i := 0; i < len(scripts); i++ {
+		names = append(names, namesOf(scripts[i].changes, func(c script.Change) string { return c.Name })...)
+		for _, r := range t.scripts() {
+			follows := slices.ContainsFunc(slices.Concat(r.reads, r.trigger.Names, r.test.Names), isChanged) ||
+				slices.ContainsFunc(r.triggers, isOfChangedPart)
+			if follows && r != except.rule && !slices.Contains(scripts, r) {
+				scripts = append(scripts, r)
+			}
+		}
+	}
+	return names
 }
 
 // namesPart reports whether the wait is for an event or a command of a part, or for a condition on
@@ -113,7 +132,7 @@ func (a *Attention) isFollowed(call *commandCall) bool {
 	return call.isInWait || slices.ContainsFunc(call.member.uses, isByOther) ||
 		slices.ContainsFunc(a.readings, looks) ||
 		slices.ContainsFunc(pr.waits[call.earliestWait:], awaits) ||
-		a.isActedOn(pr, isOfPart, func(string) bool { return true })
+		len(a.actors(pr, isOfPart, func(string) bool { return true })) > 0
 }
 
 // MustBeServed is for a command without whose success the process cannot go on. The run fails if

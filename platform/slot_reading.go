@@ -84,6 +84,7 @@ func (s *Slot) compileSetting(node scenario.Node, in *scope, want script.Want) (
 			return e
 		}).Names
 	})
+	s.template.settingsRead = append(s.template.settingsRead, inputs.names...)
 	inputs.drifts = e.Drifts()
 	inputs.draws = c.scripts.HasDrawn
 	c.settingInputs = outer

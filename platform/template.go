@@ -33,6 +33,9 @@ type template struct {
 	handle Template
 	kind   sim.Kind[core]
 
+	// settingsRead holds the variables and parts that the settings of its parts name.
+	settingsRead []string
+
 	public public
 	vars   []*variable
 	slots  []*Slot

@@ -70,3 +70,43 @@ platforms: [{template: squad}, {template: leader, name: boss}]
 	r.Expect("near.max", 30, 1e-6)
 	r.Expect("turned.max", 20.1, 1e-6)
 }
+
+func TestAConditionWaitsForTheWholeFirstLook(t *testing.T) {
+	const guard, ships = "{template: guard}", "{template: ship, count: 2}, {template: ship, name: boss}"
+	for _, lookahead := range []string{"0", "100 ms"} {
+		for _, listed := range []string{guard + ", " + ships, ships + ", " + guard} {
+			r := platformtest.New(t, platforms.Model(), `
+end: 1 min
+lookahead: `+lookahead+`
+templates:
+  ship: {parts: {move: {is: mover, speed: 1 m/s}}}
+  guard:
+    parts: {eye: {is: sensor, range: 1 km, sees: [ship]}, ear: {is: sensor, range: 2 km, sees: [ship]}}
+    rules:
+      - {when: not eye.holds(boss), do: count(wrong)}
+      - {when: eye.count < 3, do: count(wrong)}
+      - {when: eye.count != ear.count, do: count(wrong)}
+      - {when: eye.count == 3, do: count(right)}
+platforms: [`+listed+`]
+`).Run()
+			r.Expect("wrong", 0, 0)
+			r.Expect("right", 1, 0)
+		}
+	}
+}
+
+func TestEqualTimesCancel(t *testing.T) {
+	r := platformtest.New(t, platforms.Model(), `
+end: 31 d
+templates:
+  late:
+    parts: {mode: {is: machine, states: [idle, busy]}}
+    process: |
+      wait(30 d); mode.go(busy)
+      while true:
+        wait(uniform(1 min, 2 min))
+        if (now - 30 d - mode.elapsed) % 7 s > 0 s: count(wrong)
+platforms: [{template: late}]
+`).Run()
+	r.Expect("wrong", 0, 0)
+}

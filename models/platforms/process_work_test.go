@@ -42,7 +42,11 @@ func TestADurationPausesWhileItsProcessHasLostTheResource(t *testing.T) {
 		{"the next piece of work", "", "wait(10 s); wait(2 s)", 17},
 		{"work after a queue", "", "other.request(hold=12 s); wait(hook.request()); wait(2 s); hook.release()", 17},
 		{"a rule that counts", "{on: turn.interrupted, do: count(lost)}", "wait(20 s)", 25},
-		{"a rule that sees to it", "{on: turn.interrupted, do: n = 1}", "wait(20 s)", 20},
+		{"a rule that keeps a tally", "{on: turn.interrupted, do: n += 1}", "n = 0; wait(20 s); observe(tally, n)", 25},
+		{"a rule that polls", `{every: 3 s, do: "if turn.holds: n += 1"}`, "wait(20 s)", 25},
+		{"a rule that shows it", `{on: turn.interrupted, do: status = "out"}`, `status = "in"; wait(20 s)`, 25},
+		{"a rule that sees to it", "{on: turn.interrupted, do: n = 1}", "wait(20 s); wait(n * 7 s)", 27},
+		{"two rules that do", "{on: turn.interrupted, do: n = 1}, {when: n > 0, do: rank = 7}", "wait(20 s); wait(rank * 1 s)", 27},
 		{"a release meanwhile", "{at: 12 s, do: turn.release()}", "wait(20 s)", 22},
 		{"a wait that names it", "", "wait(20 s, turn.interrupted); wait(1 s)", 11},
 		{"a condition", "", "wait(20 s, not turn.holds); wait(1 s)", 11},
@@ -65,7 +69,9 @@ func TestWorkThatCannotPauseEndsTheRun(t *testing.T) {
 		_, err := jobWith(t, "resume", "", script).Try(node.Options{})
 		expectFailure(t, err, "job.turn has been interrupted")
 	}
-	_, err := jobWith(t, "resume", "{on: turn.interrupted, do: remove()}", "wait(saw.work(20 s))").Try(node.Options{})
+	_, err := jobWith(t, "resume", "{on: turn.interrupted, do: n += 1}", "wait(saw.work(20 s))").Try(node.Options{})
+	expectFailure(t, err, "job.turn has been interrupted")
+	_, err = jobWith(t, "resume", "{on: turn.interrupted, do: remove()}", "wait(saw.work(20 s))").Try(node.Options{})
 	expectFailure(t, err, "")
 	_, err = caseOf(t, `
 end: 1 h

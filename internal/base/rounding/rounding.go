@@ -140,6 +140,15 @@ func sumOfFractions(a, b float64) float64 {
 	return sum
 }
 
+// SumOfTimes returns a + b. Its error is too small for a comparison to notice. But equal times must
+// cancel, since an error's sign would decide a floor or a remainder.
+func SumOfTimes(a, b float64) float64 {
+	if sum := a + b; !(math.Abs(sum) < halfTick && math.Abs(a) > halfTick) {
+		return sum
+	}
+	return 0
+}
+
 // shortDigits is the most digits of a short decimal number.
 const shortDigits = 11
 

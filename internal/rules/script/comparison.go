@@ -101,23 +101,22 @@ func equalPositions(a, b func(*Frame) sim.Vec) func(*Frame) bool {
 	}
 }
 
-// sumOf compiles a + sign * b. The sum of two times needs no care, since times are equal within
-// half a tick.
+// sumOf compiles a + sign * b.
 func sumOf(a, b *Expr, sign float64) func(*Frame) float64 {
 	x, y := a.Number, b.Number
 	isTime := precisionOf(a, b) == rounding.Time
 	if b.Const {
 		term := fp.Unfused(sign * y(nil))
 		if isTime {
-			return func(f *Frame) float64 { return x(f) + term }
+			return func(f *Frame) float64 { return rounding.SumOfTimes(x(f), term) }
 		}
 		return func(f *Frame) float64 { return rounding.Sum(x(f), term) }
 	}
 	switch {
 	case isTime && sign > 0:
-		return func(f *Frame) float64 { return x(f) + y(f) }
+		return func(f *Frame) float64 { return rounding.SumOfTimes(x(f), y(f)) }
 	case isTime:
-		return func(f *Frame) float64 { return x(f) - y(f) }
+		return func(f *Frame) float64 { return rounding.SumOfTimes(x(f), -y(f)) }
 	case sign > 0:
 		return func(f *Frame) float64 { return rounding.Sum(x(f), y(f)) }
 	}

@@ -233,8 +233,8 @@ func awaitable(e *Expr, at Place) *Expr {
 		return e
 	}
 	at.Warn(warning.Refused,
-		"compare numbers that change gradually with <, <=, > or >= rather than ==, and outside functions of several "+
-			"lines; or test the condition periodically, in a rule with \"every\" and \"if\"",
+		"compare numbers that change gradually, such as a distance, with <, <=, > or >= rather than ==, and outside "+
+			"functions of several lines; or test the condition periodically, in a rule with \"every\" and \"if\"",
 		"the exact time at which this becomes true cannot be found")
 	refused := *e
 	refused.Next = func(*Frame) sim.Time { return sim.Never }

@@ -24,6 +24,14 @@ func (c *Compiler) Read(compile func() *Expr) Reading {
 	return Reading{e, names}
 }
 
+// Unread returns what compile returns, and keeps its names from the Read around it.
+func (c *Compiler) Unread(compile func() *Expr) *Expr {
+	outer := c.names
+	c.names = nil
+	defer func() { c.names = outer }()
+	return compile()
+}
+
 func (c *Compiler) noteName(name string) {
 	if c.names != nil && !slices.Contains(*c.names, name) {
 		*c.names = append(*c.names, name)

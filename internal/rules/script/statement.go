@@ -277,7 +277,7 @@ func (u *unit) assign(s *syntax.AssignStmt) func(*Frame) {
 			return func(f *Frame) { first(f); then(f) }
 		}
 	}
-	target := u.expr(s.LHS, Want{})
+	target := u.Unread(func() *Expr { return u.expr(s.LHS, Want{}) })
 	if target.OK() && target.Assign == nil {
 		u.start(s.LHS).Report(u.assignHelp(s.LHS), "this is %v that cannot be assigned", target.Type)
 		return nil
