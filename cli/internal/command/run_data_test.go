@@ -47,9 +47,10 @@ func suspended(t testing.TB, text string, checkpoints int, args ...string) (dir 
 	// The checkpoint interval never elapses, so each stop takes exactly one checkpoint.
 	first := append([]string{"run", filepath.Join(dir, "s.yaml"), "--data", data, "--out", filepath.Join(dir, "o"), "--checkpoint-every", "10 d", "--no-progress"}, args...)
 	r := within(t, 150*time.Millisecond, first...)
-	for try := 0; ; try++ {
+	// A stop during the spot check loses that work, so on a busy machine the time must grow quickly.
+	for limit := 150 * time.Millisecond; ; limit += limit / 2 {
 		if _, err := os.Stat(filepath.Join(data, settingsFile)); err != nil {
-			r = within(t, time.Duration(try+1)*150*time.Millisecond, first...)
+			r = within(t, limit, first...)
 			continue
 		}
 		if r.code != Stopped {
@@ -59,7 +60,7 @@ func suspended(t testing.TB, text string, checkpoints int, args ...string) (dir 
 		if list := listed(t, data); len(list) >= checkpoints && (checkpoints < 2 || list[len(list)-1].Digest != list[len(list)-2].Digest) {
 			return dir
 		}
-		r = within(t, time.Duration(try+1)*100*time.Millisecond, "resume", data, "--no-progress")
+		r = within(t, limit, "resume", data, "--no-progress")
 	}
 }
 

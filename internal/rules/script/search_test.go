@@ -37,7 +37,8 @@ func TestAConditionKeepsItsValueUntilTheTimeThatItNames(t *testing.T) {
 		}
 		f := frameOf(&c, &v)
 		at := func(now sim.Time) bool { f.Now = now; return e.Bool(f) }
-		for now, wakes := sim.Time(0), 0; now < end; wakes++ {
+		// The remainder of a tangent changes without end before a pole.
+		for now, wakes, changes := sim.Time(0), 0, 0; now < end && changes < 500; wakes++ {
 			is, next := at(now), min(e.Next(f), end)
 			if next <= now || wakes > 5000 {
 				t.Fatalf("%s makes no headway at %v", text, now)
@@ -47,7 +48,9 @@ func TestAConditionKeepsItsValueUntilTheTimeThatItNames(t *testing.T) {
 					t.Fatalf("%s at %v names %v, but has changed at %v", text, now, next, sample)
 				}
 			}
-			now = next
+			if now = next; at(now) != is {
+				changes++
+			}
 		}
 	}
 }
