@@ -84,7 +84,7 @@ func TestModelsNameWhatTheyDoNotUse(t *testing.T) {
 		{"grid-rts79", "hour,factor\n0,0.4\n2,0.4", []string{"params.load=t.csv"}, `t.csv:3:1: .*contains "2", but is used for time 1h`},
 
 		{"queue-network", thirds("0.333333334"), []string{"params.routes=t.csv"}, ""},
-		{"queue-network", thirds("0.33"), []string{"params.routes=t.csv"}, `^t.csv:4:1: .*0.99, and the other customers leave`},
+		{"queue-network", thirds("0.33"), []string{"params.routes=t.csv"}, `^t.csv:4:1: .*0.99, and they are scaled`},
 		{"queue-network", thirds("0.334"), []string{"params.routes=t.csv"}, `refused: .*add up to 1.002`},
 		{"queue-network", routes + "intake,repair,0.667\nintake,test,0.167\nintake,intake,0.167", []string{"params.routes=t.csv"}, `^t.csv:4:1: .*scaled`},
 		{"queue-network", routes + "intake,repair,0.5\nintake,test,0.51", []string{"params.routes=t.csv"}, `refused: t.csv:3:1: .*add up to 1.01`},

@@ -163,8 +163,10 @@ func (w *World) countRemovedSetters(o *series) *sim.KeyedSeries {
 		return nil
 	}
 	name := func(key uint64) string { return cmp.Or(w.levelText(o, key), o.name) }
-	removed := sim.DefineKeyedSeries(w.compiler.builder, sim.GaugeSeries, "removed_setters."+o.name, "",
+	series := "removed_setters." + o.name
+	removed := sim.DefineKeyedSeries(w.compiler.builder, sim.GaugeSeries, series, "",
 		"the removed platforms that had set the gauge "+o.name, name)
+	w.compiler.outputs.describeCheck(series, "Removed platforms that had set "+o.name)
 	for _, t := range templates {
 		w.removed.s.listen(t, listener{overhearRank, func(p *Platform) {
 			p.AtEnd(func() { // other rules may yet set the gauge

@@ -32,6 +32,8 @@ type outputs struct {
 	// titles and unplotted hold what Slot.Titles and Slot.LeaveUnplotted were given.
 	titles    []partTitle
 	unplotted []string
+	// checks holds the titles of the series that exist only for a check of the scenario.
+	checks []sim.ResultTitle
 }
 
 // resultScope is the scope of the section results. Its Frame.Self is a *sim.Final.

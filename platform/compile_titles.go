@@ -54,7 +54,13 @@ func (out *outputs) resultTitles(own []string) (list []sim.ResultTitle) {
 		list = out.appendTitle(list, out.qualified(t))
 	}
 	rankInOrder(list, len(own) == 0)
-	return list
+	return append(list, out.checks...)
+}
+
+// describeCheck gives a title to a series that exists only for a check, and keeps it out of plots.
+func (out *outputs) describeCheck(series, title string) {
+	out.checks = append(out.checks, sim.ResultTitle{Result: titles.SeriesPrefix + series, Title: title})
+	out.unplotted = append(out.unplotted, series)
 }
 
 // appendTitle appends t to list. For a counter with labels it also appends a title for the total,

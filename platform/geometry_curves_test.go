@@ -23,6 +23,9 @@ func randomPair(r *rand.Rand, g *geometry) (a, b sim.Motion) {
 	b = g.Heading(g.Ahead(from, 360*r.Float64(), size(1, 2e7)), 360*r.Float64(), size(0.1, 4e3), 0)
 	if r.IntN(3) == 0 {
 		b.Vel = a.Vel.Times(1 + size(1e-6, 1e-2))
+		if g.earth { // where this is the course
+			b.Vel.X = math.Mod(b.Vel.X, 360)
+		}
 	}
 	if r.IntN(2) == 0 {
 		a.From.Z, b.From.Z = size(1, 1e4), size(1, 4e7)

@@ -169,7 +169,8 @@ func (w wallTrial) polled() map[string][]float64 {
 			"rota": isWithin(minute, w.from, w.until, day),
 			"week": isWithin(int(date.Weekday())*day+minute, midnight+w.from, midnight+w.until, week),
 		} {
-			if holds && !held[what] {
+			// The ramp's condition is false for the first millisecond, also when the clocks go back to it.
+			if holds && (!held[what] || (what == "ramp" && minute == w.from)) {
 				fired[what] = append(fired[what], float64(m))
 			}
 			held[what] = holds

@@ -108,7 +108,10 @@ func (w *world) noteNames(topics registry, drawn map[string]bool) {
 	}
 	for _, parts := range groups {
 		for name := range parts {
-			kind := branch(parts, name)["is"].(string)
+			kind, isNew := branch(parts, name)["is"].(string)
+			if !isNew { // it changes an inherited part
+				continue
+			}
 			if kinds[name] == "" || branch(w.scenario, "templates", "subject", "parts", name)["is"] == kind {
 				kinds[name] = kind
 			}

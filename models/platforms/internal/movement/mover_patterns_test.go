@@ -121,7 +121,9 @@ func TestASweepOfABoxTakesTheFewestTracksFromTheNearestCorner(t *testing.T) {
 	if !slices.EqualFunc(log.drawn, want, near) {
 		t.Errorf("it draws %v, not %v", log.drawn, want)
 	}
-	if !slices.EqualFunc(log.legs, want, func(leg sim.Motion, to sim.Vec) bool { return near(log.mover.Space.Position(leg, leg.Stop), to) }) {
+	// The last motion only puts the mover exactly at its end.
+	legs := slices.DeleteFunc(slices.Clone(log.legs), func(m sim.Motion) bool { return m.Start == m.Stop })
+	if !slices.EqualFunc(legs, want, func(leg sim.Motion, to sim.Vec) bool { return near(log.mover.Space.Position(leg, leg.Stop), to) }) {
 		t.Errorf("its legs are %v", log.legs)
 	}
 }
