@@ -39,7 +39,7 @@ func (t *template) reportFeatures() {
 	c.usesIf(len(t.tested) > 0, feature.Condition)
 	c.usesIf(!slices.Equal(t.slots, t.startOrder), feature.SettingAfterEvents)
 	for _, r := range t.rules {
-		c.usesIf(r.when != nil, feature.When)
+		c.usesIf(r.when != nil && r.await == nil, feature.When)
 		c.usesIf(r.every != nil, feature.Every)
 		c.usesIf(r.at != nil, feature.At)
 	}

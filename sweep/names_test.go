@@ -75,23 +75,29 @@ func TestTheOptionsOfASweepAreNoMisspellings(t *testing.T) {
 params: {plan: today}
 results: {today: b.of("today")}
 sweep: {vary: {params.plan: [today, extra, scanner]}}`
-	for _, c := range []struct{ from, to, set, vary, want string }{
-		{},
-		{set: "params.plan=extra", vary: "params.plan=extra,other"},
-		{from: `"scanner"`, to: `"scaner"`, want: `"scaner"; did you mean "scanner"`},
-		{from: "scanner]", to: "scaner]", want: `"scanner"; did you mean "scaner"`},
-		{vary: "params.plan=today,extra,scaner", want: `"scanner"; did you mean "scaner"`},
-	} {
-		file := writeScenario(t, strings.Replace(options, c.from, c.to, 1))
-		wantWarning(t, c, warningsOf(t, Spec{Name: file, Vary: strings.Fields(c.vary)}), c.want)
-		if c.set != "" || c.vary == "" {
-			wantWarning(t, c, warningsOfRun(t, file, strings.Fields(c.set)...), c.want)
+	file := writeScenario(t, options)
+	wantWarning(t, "the sweep", warningsOf(t, Spec{Name: file}), "")
+	wantWarning(t, "other options", warningsOf(t, Spec{Name: file, Vary: []string{"params.plan=extra,other"}}), "")
+	wantWarning(t, "a run", warningsOfRun(t, file), "")
+	wantWarning(t, "an option", warningsOfRun(t, file, "params.plan=extra"), "")
+
+	wantRefusal := func(what string, err error) {
+		t.Helper()
+		if err == nil || !strings.Contains(err.Error(), `"scaner"`) || !strings.Contains(err.Error(), `"scanner"`) {
+			t.Errorf("%s gives %v", what, err)
 		}
 	}
-	got := strings.Join(warningsOfRun(t, writeScenario(t, options), "params.plan=scaner"), "\n")
-	if !strings.Contains(got, `"scanner"; did you mean "scaner"`) {
-		t.Errorf("a misspelt override gives %q", got)
+	for _, c := range []struct{ from, to, vary string }{
+		{from: `"scanner"`, to: `"scaner"`},
+		{from: "scanner]", to: "scaner]"},
+		{vary: "params.plan=today,extra,scaner"},
+	} {
+		misspelt := writeScenario(t, strings.Replace(options, c.from, c.to, 1))
+		_, err := Load(t.Context(), Spec{Name: misspelt, Vary: strings.Fields(c.vary)}, testModels())
+		wantRefusal(c.to+c.vary, err)
 	}
+	_, err := scenario.Load(file, scenario.Options{Models: testModels(), Set: []string{"params.plan=scaner"}})
+	wantRefusal("a misspelt override", err)
 }
 
 func TestAPercentageThatHasLostItsSignIsRefused(t *testing.T) {

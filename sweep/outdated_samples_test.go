@@ -65,7 +65,7 @@ func TestTheMeanOfNoValuesIsMissingAlsoInAStoredSweep(t *testing.T) {
 
 	withFalseZeros(t, o.Out)
 	if _, p := ran(t, s, o); p.Reused != mean.N || pointsIn(t, o.Out) != want {
-		t.Errorf("%d runs had repairs, but after %+v the points are:\n%s", mean.N, p, pointsIn(t, o.Out))
+		t.Errorf("%d runs had repairs, but after %+v and %q the points are:\n%s", mean.N, p, said, pointsIn(t, o.Out))
 	}
 	wantTexts(t, "the notice", said, "the mean, least and greatest of no values")
 }
