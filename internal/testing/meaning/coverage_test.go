@@ -45,7 +45,7 @@ func exemptions() []exemption {
 func TestKitsCoverTheRegistry(t *testing.T) {
 	topics := registryOf(platforms.Model())
 	drawn := map[string]bool{}
-	for seed := range uint64(400) {
+	for seed := range uint64(1000) {
 		w, err := drawWorld(seed)
 		if err != nil {
 			t.Fatal(err)
@@ -122,7 +122,10 @@ func (w *world) noteNames(topics registry, drawn map[string]bool) {
 		}
 	}
 	owners := w.valuesByOwner(topics)
-	text := w.files(w.answers(topics), writing{})["s.yaml"] + w.drawValue(owners).text
+	text := w.files(w.answers(topics), writing{})["s.yaml"]
+	for range 20 {
+		text += " " + w.drawValue(owners).text
+	}
 	for _, v := range slices.Concat(owners...) {
 		drawn[v.member] = true
 		text += " " + v.text
