@@ -383,7 +383,11 @@ def test_times_of_day_and_dates(vans):
         assert not sim.entities("van", "total")["total"].any()
         assert sim.advance_to("8:15:01 am") == 901
         assert sim.entities("van", "total")["TOTAL"][0] == 1
-        for text, why in ("7:20", "earlier in the day"), ("8:xx", "8:xx"), ("2020-01-01 00:00", "past"):
+        for text, why in (
+            ("7:20", "earlier in the day"),
+            ("8:xx", "8:xx"),
+            ("2020-01-01 00:00", "past"),
+        ):
             with pytest.raises(UsageError, match=why):
                 sim.advance_to(text)
     with Simulation("cartpole") as sim, pytest.raises(UsageError, match="has no start"):
