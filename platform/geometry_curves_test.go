@@ -41,7 +41,7 @@ func TestCurvesHoldAllValuesOfTheirMeasures(t *testing.T) {
 		{Kind: sim.Torus, Dims: 3, Bounds: box, Periodic: [3]bool{true, true}},
 		{Kind: sim.Earth, Dims: 3, Bounds: sim.Box{Min: sim.Vec{X: -180, Y: -90}, Max: sim.Vec{X: 180, Y: 90}}},
 	}
-	for seed := range tier.Pick(3000, 100_000) {
+	for seed := range tier.Sizes(3000, 30_000, 100_000) {
 		r := rand.New(rand.NewPCG(uint64(seed), 1))
 		spec := spaces[min(seed%5, 2)]
 		space, err := spatial.New(spec)
@@ -53,7 +53,8 @@ func TestCurvesHoldAllValuesOfTheirMeasures(t *testing.T) {
 		from := sim.Time(r.Int64N(int64(sim.Minute)))
 		motions, until := w.pairOf(a, b, from)
 		motions.reported = b
-		to := min(from.Add(sim.FromSeconds(math.Pow(10, 7*r.Float64()-3))), max(from, until-2))
+		// Rounding can make the shortest way round a torus change a few ticks before until.
+		to := min(from.Add(sim.FromSeconds(math.Pow(10, 7*r.Float64()-3))), max(from, until-sim.Time(sim.Microsecond)))
 		p := &Platform{world: w, core: &core{Motion: a}}
 		of := func(get contactMeasure) measure {
 			return func(at sim.Time) float64 {

@@ -187,13 +187,18 @@ func (w wallTrial) polled() map[string][]float64 {
 }
 
 func TestRulesFollowTheClocksOfAZone(t *testing.T) {
-	for seed := range tier.Pick[uint64](40, 2000) {
+	for seed := range tier.Sizes[uint64](40, 200, 2000) {
 		w := drawWallTrial(t, rand.New(rand.NewPCG(seed, 0)))
 		if w.from == 0 { // Such a condition on the time of day always holds.
 			continue
 		}
 		rows := tablesOf(t, platformtest.New(t, platforms.Model(), w.scenario()))("log")
+		spawned := w.start.Add(25 * time.Hour)
+		changed, _ := spawned.ZoneBounds()
 		for what, want := range w.polled() {
+			if what == "late" && spawned.Sub(changed) < time.Hour {
+				continue // A platform that starts in a repeated hour takes its turn in that hour.
+			}
 			got := columnWhere(rows, "time_s", "what", what)
 			isSame := func(seconds, minute float64) bool { return math.Abs(seconds-60*minute) < 2e-3 }
 			if !slices.EqualFunc(got, want, isSame) {
