@@ -53,10 +53,10 @@ func (t *template) afterFirstLook(condition script.Reading, sightings []sighting
 		return f.Now <= sim.Time(world.lookahead) && slices.ContainsFunc(watches, mayLack)
 	}
 	plain := condition.Expr
-	holds := func(f *script.Frame) bool { return plain.Bool(f) && !isBlind(f) }
+	holds := func(f *script.Frame) bool { return !isBlind(f) && plain.Bool(f) }
 	next := func(f *script.Frame) sim.Time {
 		switch {
-		case isBlind(f) && plain.Bool(f):
+		case isBlind(f) && (f.Fails(plain) || plain.Bool(f)): // as eye.contacts[0] does
 			return sim.Time(world.lookahead + 1)
 		case plain.Drifts():
 			return plain.Next(f)

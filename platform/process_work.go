@@ -37,7 +37,8 @@ type Work struct {
 
 // Work is for a part whose command begins work that the signal interrupted stops. The attributes
 // tell whether that has happened. isHandled is set if the scripts see to an interruption by
-// themselves, which for a process means that they change something that it reads. Otherwise work is nil unless one process does the work.
+// themselves, which for a process means that they change something that it reads.
+// Otherwise work is nil unless one process does the work.
 func (a *Attention) Work[T any](
 	command *Member, interrupted Signal[T], attributes ...string,
 ) (work *Work, isHandled bool) {

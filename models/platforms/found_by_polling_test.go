@@ -86,6 +86,7 @@ templates:
       - {when: not eye.holds(boss), do: count(wrong)}
       - {when: eye.count < 3, do: count(wrong)}
       - {when: eye.count != ear.count, do: count(wrong)}
+      - {when: "eye.contacts[0].speed > 2 m/s", do: count(wrong)}
       - {when: eye.count == 3, do: count(right)}
 platforms: [`+listed+`]
 `).Run()

@@ -143,6 +143,16 @@ func (f *Frame) holdsAt(t sim.Time, test func(*Frame) bool) bool {
 	return holds
 }
 
+// Fails reports whether a condition would fail the run at present.
+func (f *Frame) Fails(condition *Expr) bool {
+	fails := true
+	f.try(func() {
+		condition.Bool(f)
+		fails = false
+	})
+	return fails
+}
+
 // try calls compute, and gives up at a failure.
 func (f *Frame) try(compute func()) {
 	before := *f
