@@ -46,6 +46,10 @@ func (v *watcher) nextReview(now, since sim.Time) sim.Time {
 // hearOfChange handles the news that a platform has changed. A variable may hold any platform, so all
 // tell its watcher, and most of that news can leave the conditions alone.
 func (p *Platform) hearOfChange(_ sim.None) {
+	if !p.core.Started { // With lookahead 0, a roll lists it before its variables are set.
+		p.isUnconcerned = true
+		return
+	}
 	other := p.context.Source()
 	p.isUnconcerned = slices.ContainsFunc(p.template.watchers, func(v *watcher) bool {
 		return v.only != nil && v.only.IsVariable
