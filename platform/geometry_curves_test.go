@@ -41,7 +41,7 @@ func TestCurvesHoldAllValuesOfTheirMeasures(t *testing.T) {
 		{Kind: sim.Torus, Dims: 3, Bounds: box, Periodic: [3]bool{true, true}},
 		{Kind: sim.Earth, Dims: 3, Bounds: sim.Box{Min: sim.Vec{X: -180, Y: -90}, Max: sim.Vec{X: 180, Y: 90}}},
 	}
-	for seed := range tier.Sizes(3000, 30_000, 100_000) {
+	for seed := range tier.Pick(3000, 100_000) {
 		r := rand.New(rand.NewPCG(uint64(seed), 1))
 		spec := spaces[min(seed%5, 2)]
 		space, err := spatial.New(spec)

@@ -187,7 +187,7 @@ func (w wallTrial) polled() map[string][]float64 {
 }
 
 func TestRulesFollowTheClocksOfAZone(t *testing.T) {
-	for seed := range tier.Sizes[uint64](40, 200, 2000) {
+	for seed := range tier.Pick[uint64](40, 2000) {
 		w := drawWallTrial(t, rand.New(rand.NewPCG(seed, 0)))
 		if w.from == 0 { // Such a condition on the time of day always holds.
 			continue
