@@ -37,11 +37,21 @@ func (g *geometry) pairOf(own, other sim.Motion, now sim.Time) (pair, sim.Time) 
 	for axis := range spec.Dims {
 		v, size := coordinate(velocity, axis), coordinate(minus(spec.Bounds.Max, spec.Bounds.Min), axis)
 		if spec.Periodic[axis] && math.Abs(v) > 0 {
-			rest := math.Copysign(size/2, v) - math.Remainder(coordinate(way, axis), size)
-			until = min(until, now.Add(max(sim.FromSeconds(rest/v), 1)))
+			rest := math.Abs(math.Copysign(size/2, v) - math.Remainder(coordinate(way, axis), size))
+			until = min(until, now.Add(max(sim.FromSeconds(toEdgeOfSeam(rest, size)/math.Abs(v)), 1)))
 		}
 	}
 	return pair{geometry: g, own: own, other: other}, until
+}
+
+// toEdgeOfSeam returns the way to the next edge of the seam, whose middle is rest away. The seam is
+// the narrow strip in which rounding decides which way round a torus is shorter.
+func toEdgeOfSeam(rest, size float64) float64 {
+	halfWidth := fp.Unfused(1e-12 * size)
+	if rest > 2*halfWidth {
+		return rest - halfWidth
+	}
+	return rest + halfWidth
 }
 
 func minus(a, b sim.Vec) sim.Vec { return a.Plus(b.Times(-1)) }

@@ -53,8 +53,7 @@ func TestCurvesHoldAllValuesOfTheirMeasures(t *testing.T) {
 		from := sim.Time(r.Int64N(int64(sim.Minute)))
 		motions, until := w.pairOf(a, b, from)
 		motions.reported = b
-		// Rounding can make the shortest way round a torus change a few ticks before until.
-		to := min(from.Add(sim.FromSeconds(math.Pow(10, 7*r.Float64()-3))), max(from, until-sim.Time(sim.Microsecond)))
+		to := min(from.Add(sim.FromSeconds(math.Pow(10, 7*r.Float64()-3))), max(from, until-2))
 		p := &Platform{world: w, core: &core{Motion: a}}
 		of := func(get contactMeasure) measure {
 			return func(at sim.Time) float64 {

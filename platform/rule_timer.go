@@ -73,6 +73,9 @@ func (r *rule) joinTurns(p *Platform, at sim.Time) {
 	case e.followsClock(period):
 		first := sim.Time(e.readingOf(at))
 		due := sim.Duration(after(max(sim.Time(e.clock.Read(past)), first), first))
+		if e.clock.Reach(0, due) <= past { // The clocks repeat a reading whose turn is over.
+			due += period
+		}
 		*e.due.Of(p) = due
 		r.fireAt(p, e.clock.Reach(p.Now(), due))
 	default:

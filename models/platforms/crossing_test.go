@@ -242,3 +242,11 @@ seed: %[4]d
 		})
 	}
 }
+
+func TestAConditionFollowsAProductWithInf(t *testing.T) {
+	const tank = `{vars: {far: inf}, parts: {tank: {is: store, capacity: 10, level: 0, drain: -1/s}},
+  rules: [{when: far * tank.level > 1, do: "observe(rose, now)"}, {when: far * (5 - tank.level) < -1, do: "observe(fell, now)"}]}`
+	r := single(t, tank, "").Run()
+	r.Expect("rose.min", 0, 1e-6)
+	r.Expect("fell.min", 5, 1e-6)
+}

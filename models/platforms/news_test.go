@@ -174,3 +174,20 @@ platforms:
 		}
 	}
 }
+
+func TestNoConditionIsTestedBeforeItsPlatformHasStarted(t *testing.T) {
+	r := caseOf(t, `
+end: 1 min
+lookahead: 0
+templates:
+  ship:
+    parts: {move: {is: mover, speed: 10 m/s}}
+    rules: [{on: start, do: move.head(90 deg)}]
+  post:
+    vars: {foe: boss, limit: 100 m}
+    rules: [{when: foe.position.x > limit, do: "observe(left, now)"}]
+platforms: [{template: ship, name: boss}, {template: post}]
+`).Run()
+	r.Expect("left.count", 1, 0)
+	r.Expect("left.min", 10, 1e-6)
+}

@@ -108,3 +108,39 @@ platforms: [{template: van, at: home}]
 		}
 	}
 }
+
+func TestRowsAndRulesKeepTheirSecondInALongRun(t *testing.T) {
+	r := platformtest.New(t, platforms.Model(), `
+start: 2026-03-02 00:00Z
+end: 30000 d
+tables: {rota: {repeat: 1 week, rows: {Mon: 1, Tue-Sun: 0}}}
+templates:
+  shop:
+    rules:
+      - {when: rota(now) > 0, do: "observe(opened, time_of_day)\nif weekday == Mon: count(mondays)"}
+      - {when: now >= 400 d, do: "observe(audit, time_of_day)"}
+platforms: [{template: shop}]
+`).Run()
+	r.Expect("mondays", 30000/7+1, 0)
+	r.Expect("opened.max", 0, 0)
+	r.Expect("audit.max", 0, 0)
+}
+
+func TestASensorHearsOfEveryArrival(t *testing.T) {
+	for _, trip := range []string{"go(point(100 m, 0 m))", "go(point(71 m, 13 m))", "set_altitude(100 m)", "set_altitude(71.3 m)"} {
+		r := caseOf(t, `
+end: 1 h
+templates:
+  drone:
+    parts: {move: {is: mover, speed: 10 m/s, climb: 3.125 m/s}}
+    rules: [{at: 1 s, do: "move.%s"}]
+  mast:
+    parts: {eye: {is: sensor, sees: drone, range: 1 km}}
+    rules: [{on: eye.detected, if: now > 2 s, do: count(arrivals)}]
+platforms: [{template: drone}, {template: mast}]
+`, trip).Run()
+		if got := r.Number("arrivals"); got != 1 {
+			t.Errorf("%s: the sensor has heard of %g arrivals", trip, got)
+		}
+	}
+}

@@ -193,12 +193,7 @@ func TestRulesFollowTheClocksOfAZone(t *testing.T) {
 			continue
 		}
 		rows := tablesOf(t, platformtest.New(t, platforms.Model(), w.scenario()))("log")
-		spawned := w.start.Add(25 * time.Hour)
-		changed, _ := spawned.ZoneBounds()
 		for what, want := range w.polled() {
-			if what == "late" && spawned.Sub(changed) < time.Hour {
-				continue // A platform that starts in a repeated hour takes its turn in that hour.
-			}
 			got := columnWhere(rows, "time_s", "what", what)
 			isSame := func(seconds, minute float64) bool { return math.Abs(seconds-60*minute) < 2e-3 }
 			if !slices.EqualFunc(got, want, isSame) {

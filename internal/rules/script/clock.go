@@ -15,7 +15,17 @@ type Clock struct{ wallclock.Clock }
 func Now() *Expr {
 	return &Expr{Type: NumberOf("s"), Clocked: true, isNow: true,
 		Rate:   func(*Frame) float64 { return 1 },
-		Number: func(f *Frame) float64 { return f.Now.Seconds() }}
+		Number: func(f *Frame) float64 { return secondsOf(sim.Duration(f.Now)) }}
+}
+
+// secondsOf returns a time as scripts read it. After 52 days, several ticks share a float. None of
+// them may round up to a whole second, or a row for midnight would begin on the day before.
+func secondsOf(d sim.Duration) float64 {
+	seconds := d.Seconds()
+	if seconds > 1<<22 && d%sim.Second > sim.Second/2 && seconds == math.Trunc(seconds) {
+		return math.Nextafter(seconds, 0)
+	}
+	return seconds
 }
 
 // read returns how many midnights the clock has passed since the start, and the time of day.

@@ -60,7 +60,10 @@ func (e *Expr) nextChange(op syntax.Token, a, b *Expr) {
 			if !(r > 0 || r < 0) || (r > 0) != (is == below) {
 				return sim.Never
 			}
-			wait := sim.FromSeconds((b.Number(f) - a.Number(f)) / r)
+			var wait sim.Duration
+			if !math.IsInf(r, 0) { // With a factor of inf, only the search can tell.
+				wait = sim.FromSeconds((b.Number(f) - a.Number(f)) / r)
+			}
 			return firstChange(f, holds, is, f.Now.Add(max(wait, 1)))
 		}
 	case a.Cross != nil && !b.Drifts():

@@ -100,7 +100,7 @@ func (field Field) Load(in Memory) *Expr {
 	case field.Held == AsInteger:
 		e.Number = func(f *Frame) float64 { return float64(*(*int64)(unsafe.Add(in(f), at))) }
 	case field.Held == AsTicks:
-		e.Number = func(f *Frame) float64 { return (*(*sim.Duration)(unsafe.Add(in(f), at))).Seconds() }
+		e.Number = func(f *Frame) float64 { return secondsOf(*(*sim.Duration)(unsafe.Add(in(f), at))) }
 	default:
 		e.Number = func(f *Frame) float64 { return *(*float64)(unsafe.Add(in(f), at)) }
 	}

@@ -176,6 +176,7 @@ func (b *bench) compare(change string, want, got outcome) {
 		x, y := settled(want.series[name]), settled(got.series[name])
 		if !slices.EqualFunc(x, y, isAlike) {
 			b.report(got, "%s changes %s from\n%s\nto\n%s", change, name, brief(x), brief(y))
+			b.keep(want)
 			return
 		}
 	}

@@ -26,8 +26,8 @@ type outcome struct {
 	series map[string][]sample
 	// refusal is the error of a scenario that is refused, and failure that of a run that fails.
 	refusal, failure error
-	// scenario is the text, for messages.
-	scenario string
+	// files holds the scenario and its data by name.
+	files map[string]string
 }
 
 func (o outcome) err() error { return errors.Join(o.refusal, o.failure) }
@@ -69,13 +69,8 @@ type bench struct {
 
 // run runs the world with additions to the subject's template.
 func (b *bench) run(added tree, way writing) (o outcome) {
-	files := b.files(added, way)
-	o.scenario = files["s.yaml"]
-	for name, text := range files {
-		if err := os.WriteFile(filepath.Join(b.dir, name), []byte(text), 0o644); err != nil {
-			b.t.Fatal(err)
-		}
-	}
+	o.files = b.files(added, way)
+	b.writeFiles(b.dir, o.files)
 	s, err := scenario.Load(filepath.Join(b.dir, "s.yaml"), scenario.Options{Models: []sim.Model{b.model}})
 	if err != nil {
 		o.refusal = err
@@ -87,20 +82,35 @@ func (b *bench) run(added tree, way writing) (o outcome) {
 	return o
 }
 
-// report fails the test, and keeps the scenario of an outcome if SIMNODE_KEEP names a directory.
+func (b *bench) writeFiles(dir string, files map[string]string) {
+	for name, text := range files {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644); err != nil {
+			b.t.Fatal(err)
+		}
+	}
+}
+
+// report fails the test because of an outcome.
 func (b *bench) report(o outcome, format string, args ...any) {
 	b.t.Helper()
 	b.t.Errorf(format, args...)
-	if keep := os.Getenv("SIMNODE_KEEP"); keep != "" {
-		dir, err := os.MkdirTemp(keep, fmt.Sprint(b.seed, "-"))
-		if err != nil {
-			b.t.Fatal(err)
-		}
-		err = errors.Join(os.CopyFS(dir, os.DirFS(b.dir)),
-			os.WriteFile(filepath.Join(dir, "s.yaml"), []byte(o.scenario), 0o644))
-		if err != nil {
-			b.t.Fatal(err)
-		}
-		b.t.Log("the scenario is in", dir)
+	b.keep(o)
+}
+
+// keep writes the scenario of an outcome into the directory that SIMNODE_KEEP names, if any.
+func (b *bench) keep(o outcome) {
+	b.t.Helper()
+	kept := os.Getenv("SIMNODE_KEEP")
+	if kept == "" {
+		return
 	}
+	if err := os.MkdirAll(kept, 0o755); err != nil {
+		b.t.Fatal(err)
+	}
+	dir, err := os.MkdirTemp(kept, fmt.Sprint(b.seed, "-"))
+	if err != nil {
+		b.t.Fatal(err)
+	}
+	b.writeFiles(dir, o.files)
+	b.t.Log("the scenario is in", dir)
 }

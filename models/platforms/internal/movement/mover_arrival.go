@@ -28,8 +28,9 @@ func (m *mover) endAtWaypoint(p *platform.Platform, s *moverState, from sim.Vec)
 
 // endClimb is like endAtWaypoint for the altitude that the mover holds.
 func (m *mover) endClimb(p *platform.Platform, s *moverState) sim.Vec {
-	at := p.Position()
-	if !s.holds() || at.Z == s.Altitude || math.Abs(m.Rise(at, s.Altitude)) > levelSlack {
+	at, motion := p.Position(), p.OwnMotion()
+	isLevel := at.Z == s.Altitude && !(motion.Moving() && motion.Vel.Z != 0)
+	if !s.holds() || isLevel || math.Abs(m.Rise(at, s.Altitude)) > levelSlack {
 		return at
 	}
 	at.Z = s.Altitude

@@ -37,13 +37,14 @@ func (o *Odometer) move(p *platform.Platform, next sim.Motion) {
 }
 
 // endAt ends the motion at a position that it has reached but for rounding, and returns the
-// platform's position. The platform keeps its course.
+// platform's position. The platform keeps its course. It publishes its stop also if the motion has
+// ended exactly there, so that rounding does not decide whether sensors hear of it.
 func (o *Odometer) endAt(p *platform.Platform, at sim.Vec) sim.Vec {
-	if p.Aboard() || at == p.Position() {
+	m, space := p.OwnMotion(), p.World().Space()
+	if p.Aboard() || (!m.Moving() && at == p.Position()) {
 		return p.Position()
 	}
 	const overshoot = 1e-5 // in metres
-	m, space := p.OwnMotion(), p.World().Space()
 	travelled := o.Read(p)
 	if exact := rounding.Sum(float64(*o), space.Distance(m.From, at)); math.Abs(exact-travelled) < overshoot {
 		travelled = exact
