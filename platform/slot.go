@@ -69,6 +69,8 @@ type Slot struct {
 	followed []string
 	// reads holds the parts and services whose members its numbers read.
 	reads []*Slot
+	// sources holds the parts and services that it has found, such as the sensors of a tracker.
+	sources []*Slot
 	// waits holds what Retimes has declared, by setting.
 	waits map[string]*wait
 	// profiled is the result of label.
@@ -219,6 +221,7 @@ func FindAll[T any](s *Slot, role, setting string) (all []T) {
 		}
 		if provided, ok := o.provided.(T); ok {
 			o.found = true
+			s.sources = append(s.sources, o)
 			all = append(all, provided)
 		} else if !s.compiler.doc.Failed() {
 			s.Errorf("this is a bug in one of the two",

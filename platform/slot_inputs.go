@@ -142,8 +142,8 @@ func (ins *settingInputs) hash(f *script.Frame) uint64 {
 	return hash.Path
 }
 
-// orderStarts lets each part start after the parts that its settings read, and otherwise in the
-// order of the template.
+// orderStarts lets each part start after the parts that its settings read and their sources, and
+// otherwise in the order of the template.
 func (t *template) orderStarts() {
 	var seen []*Slot
 	var add func(s *Slot)
@@ -153,6 +153,9 @@ func (t *template) orderStarts() {
 		}
 		seen = append(seen, s)
 		for _, other := range s.reads {
+			for _, source := range other.sources {
+				add(source)
+			}
 			add(other)
 		}
 		t.startOrder = append(t.startOrder, s)

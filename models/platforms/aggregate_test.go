@@ -323,3 +323,20 @@ func TestTheDefaultOfSplitForIsDoubtedOnlyIfItIsUsed(t *testing.T) {
 	}
 	aboardCase(t, text, ", split_within: 1 km").Refused("no side is hostile")
 }
+
+func TestKeptMembersKeepTheirPlaces(t *testing.T) {
+	r := caseOf(t, `
+end: 1 min
+templates:
+  soldier:
+    vars: {post: position}
+    rules: [{at: 50 s, do: "observe(moved, distance(post))"}]
+  squad:
+    strength: 9
+    parts: {units: {is: aggregate, members: soldier, keep: true}}
+    rules: [{at: 1 s, every: 30 s, do: units.split()}, {at: 10 s, do: units.merge()}]
+platforms: [{template: squad}]
+`).Run()
+	r.Expect("moved.count", 9, 0)
+	r.Expect("moved.max", 0, 1e-6)
+}

@@ -250,3 +250,9 @@ func TestAConditionFollowsAProductWithInf(t *testing.T) {
 	r.Expect("rose.min", 0, 1e-6)
 	r.Expect("fell.min", 5, 1e-6)
 }
+
+func TestASettingReadsATrackerWhoseSensorIsListedLater(t *testing.T) {
+	single(t, `{rules: [{on: start, do: "observe(x, meter.drain)"}], parts: {
+  meter: {is: store, capacity: 9, drain: log.count / (1 s)}, log: tracker, eye: {is: sensor, range: 1 km}}}`, "").
+		Run().Expect("x.mean", 1, 0)
+}

@@ -54,6 +54,7 @@ func since14() []correction {
 			"at + every + spawn", "at + every + table of tracks"),
 		row(v15, "periods and delays that were inf", "length that may be inf"),
 		row(v15, "effectors without a lookahead", "lookahead 0 + effector", "lookahead 0 + aggregate"),
+		row(v15, "the places of kept members", "aggregate.keep"),
 		row(v15, "ties between spawned platforms at queues with a lookahead", "held arrivals"),
 		row(v15, "costs that read other platforms", "setting that follows others"),
 		row(v15, "rules that follow their work", "work of a rule", "when + launch()"),

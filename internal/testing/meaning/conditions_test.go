@@ -129,7 +129,7 @@ func (b *bench) checkCondition(c condition, count *tally) (isAccepted bool) {
 		case o.refusal != nil && c.isComputed:
 			b.report(o, "%s refuses %s: %v", form.name, c.text, o.refusal)
 		case o.refusal != nil:
-		case o.failure != nil && b.failsBetweenPolls(c):
+		case o.failure != nil && (b.failsBetweenPolls(c) || indexesEmptyListAtStart(o)):
 			return false
 		case o.failure != nil:
 			b.report(o, "%s fails with %s: %v", form.name, c.text, o.failure)
@@ -155,6 +155,13 @@ func (b *bench) checkCondition(c condition, count *tally) (isAccepted bool) {
 func (b *bench) failsBetweenPolls(c condition) bool {
 	rule := tree{"on": "start", "if": c.text, "do": "pass"}
 	return b.run(tree{"rules": []any{rule}}, writing{}).err() != nil
+}
+
+// indexesEmptyListAtStart reports whether a condition without its guard has failed the run as the
+// parts started. A setting is first read then, when a tracker has not yet heard its sensor.
+func indexesEmptyListAtStart(o outcome) bool {
+	text := o.failure.Error()
+	return strings.Contains(text, "the list of the part has 0 elements") && strings.Contains(text, "handling event start ")
 }
 
 // firstDifference returns the first time of polling at which two lists of changes give different

@@ -82,6 +82,7 @@ func (b *bench) check(topics registry, count *tally) {
 		if ok && b.checkCondition(c, count) {
 			answers = merged(answers, byWhen(c.text, fmt.Sprint("condition", i)))
 			b.traits["fixed"] = b.has("fixed") || strings.Contains(c.text, ".lon")
+			b.traits["listed"] = b.has("listed") || strings.Contains(c.text, "parent")
 		}
 	}
 	b.checkWritings(answers)

@@ -2,6 +2,7 @@ package effects
 
 import (
 	"slices"
+	"sort"
 
 	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/models/platforms/internal/movement"
@@ -205,7 +206,10 @@ func (a *aggregate) installKeeper(slot *platform.Slot) {
 	slot.Carries(a.Members)
 	a.kept = platform.DefineState[[]keptMember](slot)
 	a.stay = platform.DefineEvent(slot, "stay", sim.Interaction, func(p *platform.Platform, m keptMember) {
-		*a.kept.Of(p) = append(*a.kept.Of(p), m)
+		// Members that return together come in the order of their IDs, which must not move them.
+		kept := a.kept.Of(p)
+		at := sort.Search(len(*kept), func(i int) bool { return (*kept)[i].Place > m.Place })
+		*kept = slices.Insert(*kept, at, m)
 		a.memberLeft(p, memberStrength{m.Change, m.Place})
 	})
 	a.carry = platform.DefineEvent(slot, "carry", sim.Interaction, func(p *platform.Platform, m sim.Motion) { p.Stow(p.Parent(), m) })
