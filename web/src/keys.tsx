@@ -87,7 +87,7 @@ export function Help({ page, children }: { page: Page; children?: ComponentChild
         </dl>
         <p>Pausing, stepping and going back never change the result of a run. All viewers see the same time.</p>
       </>}
-      <p class="muted">Made with Preact, uPlot, three.js, yaml and Natural Earth: <a href="assets/licences.txt" target="_blank">licences</a>.</p>
+      <p class="muted">Made with Preact, uPlot, three.js, CodeMirror, yaml and Natural Earth: <a href="assets/licences.txt" target="_blank">licences</a>.</p>
     </dialog>
   );
 }

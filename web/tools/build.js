@@ -4,25 +4,26 @@ import { build } from "esbuild";
 import { gzipSync } from "three/addons/libs/fflate.module.js";
 import { earth } from "./earth.js";
 
-const bundled = {
-  preact: "",
-  three: "",
-  uplot: "",
-  "world-atlas": "Its data is Natural Earth, which is in the public domain.\n\n",
-  yaml: "",
-};
+const notes = { "world-atlas": "Its data is Natural Earth, which is in the public domain.\n\n" };
 
-function licence([name, note]) {
+/** licences covers each package that a build has read, so that none can be forgotten, and some further ones. */
+function licences({ metafile }, ...further) {
+  const read = Object.keys(metafile.inputs).flatMap((file) => file.match(/(?<=node_modules\/)(@[^/]+\/)?[^/]+/g)?.at(-1) ?? []);
+  return [...new Set([...read, ...further])].sort().map(licence).join("\n");
+}
+
+function licence(name) {
   const { version } = JSON.parse(readFileSync(`node_modules/${name}/package.json`, "utf8"));
   const file = readdirSync(`node_modules/${name}`).find((file) => /^license/i.test(file));
-  return `=== ${name} ${version}\n\n${note}${readFileSync(`node_modules/${name}/${file}`, "utf8").trim()}\n`;
+  return `=== ${name} ${version}\n\n${notes[name] ?? ""}${readFileSync(`node_modules/${name}/${file}`, "utf8").trim()}\n`;
 }
 
 rmSync("dist", { recursive: true, force: true });
-await build({
+const page = await build({
   entryPoints: [{ in: "src/main.tsx", out: "page" }, { in: "src/page.css", out: "page" }, { in: "src/edit/edit.css", out: "edit" }],
   outdir: "dist/assets",
   bundle: true,
+  metafile: true,
   splitting: true, // the editor and the view in three dimensions are loaded when they are asked for
   minify: true,
   format: "esm",
@@ -32,7 +33,7 @@ await build({
 copyFileSync("src/index.html", "dist/index.html");
 copyFileSync("src/icon.svg", "dist/assets/icon.svg");
 writeFileSync("dist/assets/earth.json", JSON.stringify(earth()));
-writeFileSync("dist/assets/licences.txt", Object.entries(bundled).map(licence).join("\n"));
+writeFileSync("dist/assets/licences.txt", licences(page, "world-atlas"));
 
 // web.go unpacks these files. The zlib of Node.js would give other bytes in other versions.
 for (const name of readdirSync("dist/assets")) {
@@ -44,14 +45,15 @@ for (const name of readdirSync("dist/assets")) {
 
 // The manual's files are apart from dist, which a light program embeds too.
 rmSync("manual", { recursive: true, force: true });
-await build({
+const manual = await build({
   entryPoints: [{ in: "src/manual/main.tsx", out: "manual" }, { in: "src/manual/manual.css", out: "manual" }],
   outdir: "manual",
   bundle: true,
+  metafile: true,
   minify: true,
   format: "iife", // browsers load no module from file://
   target: "es2022",
   banner: { js: "// The libraries in this file are named in licences.txt." },
 });
 copyFileSync("src/icon.svg", "manual/icon.svg");
-writeFileSync("manual/licences.txt", ["highlight.js", "marked", "minisearch", "preact", "stemmer"].map((name) => licence([name, ""])).join("\n"));
+writeFileSync("manual/licences.txt", licences(manual));
