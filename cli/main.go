@@ -25,9 +25,9 @@ const (
 	BadUsage = command.BadUsage
 	// Unreachable means that no node of the cluster can be reached or can serve the request now.
 	Unreachable = command.Unreachable
-	// DiskHangs means that the checkpoint disk or an object store is unresponsive. The run can be
-	// resumed once it responds. A rank (node --job) or a part of a sweep uses this code for any
-	// failure of its own machine or storage.
+	// DiskHangs means that the checkpoint disk is unresponsive, or that an object store has failed
+	// for the moment. The run can be resumed once they work. A rank (node --job) or a part of a sweep
+	// uses this code for any failure of its own machine or storage.
 	DiskHangs = command.DiskHangs
 	// Stopped means that a signal stopped a run that takes checkpoints. The run can be resumed.
 	Stopped = command.Stopped

@@ -191,7 +191,9 @@ func downloadToStore(
 	if err != nil || text == nil {
 		return to.Where, err
 	}
-	to.RemoveEarlier(ctx, sent)
+	if err := to.RemoveEarlier(ctx, sent); err != nil {
+		return to.Where, err
+	}
 	return to.Where, out.writeSummary(text, to.Where, missing)
 }
 

@@ -172,7 +172,7 @@ func (c *crew) watch(ctx context.Context) (lost *Part, err error) {
 	if err != nil {
 		return nil, err
 	}
-	defer func() { endBeat(!errors.As(err, new(*StoreError)) || ctx.Err() != nil) }()
+	defer func() { endBeat(!isStoreFailure(err) || ctx.Err() != nil) }()
 	var saidAt time.Time
 	began := time.Now()
 	said := 0

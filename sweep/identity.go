@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"maps"
 	"path/filepath"
 	"slices"
@@ -136,14 +135,14 @@ func (s *Sweep) findStored(ctx context.Context, store *outputStore, c *counted, 
 	isContinued := func(build string) bool { return c == nil || slices.Contains(c.Adopted(), build) }
 	hasRows := slices.ContainsFunc(buildsOf(store.rowFiles(s.id, Part{})), isContinued)
 	if hasRows {
-		return s.followingStored(ctx, store), nil
+		return s.followingStored(ctx, store)
 	}
 	found, err := s.findByOrigin(ctx, store, c, o.Notify)
 	if found == nil && err == nil {
-		found = s.findExample(ctx, store, o.Out)
+		found, err = s.findExample(ctx, store, o.Out)
 	}
 	if found != nil {
-		return found.followingStored(ctx, store), nil
+		return found.followingStored(ctx, store)
 	}
 	if err != nil || c == nil || s.hasAdoptedRows(store, c) {
 		return nil, err
@@ -154,13 +153,16 @@ func (s *Sweep) findStored(ctx context.Context, store *outputStore, c *counted, 
 // findByFamily looks for stored defaults with which s belongs to the family of a sweep whose rows
 // this program has adopted. It returns s with those defaults, or nil if there are none.
 func (s *Sweep) findByFamily(ctx context.Context, store *outputStore, c *counted) (*Sweep, error) {
-	rows := store.newestRules(ctx)
+	rows, err := store.newestRules(ctx)
+	if err != nil {
+		return nil, err
+	}
 	for _, id := range store.origins(c) {
 		if row, exists := rows[id]; !exists || !s.servesOtherDesign(row) {
 			continue
 		}
 		var began origin
-		if err := store.read(ctx, id+originSuffix, &began); errors.As(err, new(*StoreError)) {
+		if err := store.read(ctx, id+originSuffix, &began); isStoreFailure(err) {
 			return nil, err
 		} else if err != nil { // findByOrigin has warned
 			continue
@@ -193,7 +195,7 @@ func (s *Sweep) findByOrigin(ctx context.Context, store *outputStore, c *counted
 			continue
 		}
 		var began origin
-		if err := store.read(ctx, id+originSuffix, &began); errors.As(err, new(*StoreError)) {
+		if err := store.read(ctx, id+originSuffix, &began); isStoreFailure(err) {
 			return nil, err
 		} else if err != nil {
 			notify(diagnosis.WarningMark + err.Error())
@@ -262,37 +264,52 @@ func (s *Sweep) withSpec(spec Spec) *Sweep {
 // findExample continues a sweep of a built-in scenario from a release that stored no origins. It
 // returns s with the defaults of the scenario's copy in the store, if the store has rows for that
 // copy, and otherwise nil.
-func (s *Sweep) findExample(ctx context.Context, store *outputStore, out string) *Sweep {
+func (s *Sweep) findExample(ctx context.Context, store *outputStore, out string) (*Sweep, error) {
 	if _, isExample := scenarios.Find(s.Spec.Name); !isExample || len(store.stems(originSuffix)) > 0 {
-		return nil
+		return nil, nil
 	}
 	var copies [][]byte
 	for _, rule := range store.stems(".sweep") {
 		var spec Spec
-		if store.read(ctx, rule+".sweep", &spec) == nil {
+		if err := store.read(ctx, rule+".sweep", &spec); isStoreFailure(err) {
+			return nil, err
+		} else if err == nil {
 			copies = append(copies, spec.Bundle)
 		}
 	}
-	if !archive.IsURL(out) && store.summarizedScenario(ctx) == s.Spec.Name {
-		options := scenario.Options{Models: []sim.Model{s.Template.Model}}
-		if bundle, err := scenario.PackSweep(filepath.Join(out, asrun.Scenario), options); err == nil {
-			copies = append(copies, bundle)
-		}
+	bundle, err := s.exampleOfResults(ctx, store, out)
+	if err != nil {
+		return nil, err
+	}
+	if bundle != nil {
+		copies = append(copies, bundle)
 	}
 	for _, bundle := range copies {
 		if now := s.withDefaultsOf(bundle); now != nil && store.hasRows(now.id) {
-			return now
+			return now, nil
 		}
 	}
-	return nil
+	return nil, nil
 }
 
-// summarizedScenario returns the scenario that the summary in the store names, or "".
-func (p *outputStore) summarizedScenario(ctx context.Context) string {
-	var text bytes.Buffer
-	var about struct{ Scenario string }
-	if p.Get(ctx, summary.File, &text) != nil || json.Unmarshal(text.Bytes(), &about) != nil {
-		return ""
+// exampleOfResults packs the scenario's copy in a directory whose summary names the sweep's
+// scenario. It returns nil if there is no such copy.
+func (s *Sweep) exampleOfResults(ctx context.Context, store *outputStore, out string) ([]byte, error) {
+	if archive.IsURL(out) {
+		return nil, nil
 	}
-	return about.Scenario
+	var text bytes.Buffer
+	if err := store.Get(ctx, summary.File, &text); isStoreFailure(err) {
+		return nil, err
+	}
+	var about struct{ Scenario string }
+	if json.Unmarshal(text.Bytes(), &about) != nil || about.Scenario != s.Spec.Name {
+		return nil, nil
+	}
+	options := scenario.Options{Models: []sim.Model{s.Template.Model}}
+	bundle, err := scenario.PackSweep(filepath.Join(out, asrun.Scenario), options)
+	if err != nil {
+		return nil, nil // The user may have edited or removed the copy.
+	}
+	return bundle, nil
 }

@@ -107,7 +107,9 @@ func (p *Parts) open(ctx context.Context, sources []string, rule string, models 
 			"of the model: merge with the program that ran the parts", p.stores[0])
 	}
 	for _, store := range p.stores {
-		p.Sweep = p.Sweep.followingStored(ctx, store)
+		if p.Sweep, err = p.Sweep.followingStored(ctx, store); err != nil {
+			return err
+		}
 	}
 	return nil
 }

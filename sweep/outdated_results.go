@@ -38,14 +38,21 @@ func computedAgain(corrections []string, place string) string {
 
 // reviewPredecessors reviews one row of each other sweep of this scenario in Out. A correction gives
 // a sweep another id if it changes a table, or the checkpoint that forks start from.
-func (e *execution) reviewPredecessors(ctx context.Context) {
+func (e *execution) reviewPredecessors(ctx context.Context) error {
 	if e.store.hasRows(e.id) {
-		return
+		return nil
 	}
-	rows := e.store.newestRules(ctx)
+	rows, err := e.store.newestRules(ctx)
+	if err != nil {
+		return err
+	}
 	for _, id := range slices.Sorted(maps.Keys(rows)) {
 		var began origin
-		if e.store.read(ctx, id+originSuffix, &began) != nil || began.Spec.Name != e.Spec.Name {
+		err := e.store.read(ctx, id+originSuffix, &began)
+		if isStoreFailure(err) {
+			return err
+		}
+		if err != nil || began.Spec.Name != e.Spec.Name {
 			continue
 		}
 		row := rows[id]
@@ -53,6 +60,7 @@ func (e *execution) reviewPredecessors(ctx context.Context) {
 		row.At = e.Template.Position(0)
 		e.ledger.review.IsOutdated(row)
 	}
+	return nil
 }
 
 // keeper keeps the results in Out before results without the outdated rows take their place.
@@ -154,7 +162,7 @@ func (k *keeper) copyObject(ctx context.Context, from, to string) error {
 	}
 	defer os.Remove(file.Name())
 	defer file.Close()
-	if err := k.store.Get(ctx, from, file); errors.As(err, new(*archive.DamageError)) {
+	if err := k.store.Get(ctx, from, file); archive.IsMissing(err) {
 		return nil
 	} else if err != nil {
 		return err

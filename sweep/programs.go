@@ -2,7 +2,6 @@ package sweep
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -100,7 +99,7 @@ func (p *outputStore) readPrograms(ctx context.Context) (held turns.Store, _ err
 		err := p.read(ctx, build+turns.Suffix, &t)
 		_, isListed := p.sizes[build+turns.Suffix]
 		switch {
-		case errors.As(err, new(*StoreError)):
+		case isStoreFailure(err):
 			return held, err
 		case err != nil && !isListed:
 			continue

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/scenario"
@@ -21,42 +22,53 @@ func LoadFor(ctx context.Context, s Spec, models []sim.Model, out func(*Sweep) s
 	}
 	s.Rules = ruleset.Spared
 	loaded, err := Load(ctx, s, models)
-	if err != nil || !loaded.isSparedIn(ctx, out(loaded)) {
+	isSpared := false
+	if err == nil {
+		isSpared, err = loaded.isSparedIn(ctx, out(loaded))
+	}
+	switch {
+	case isStoreFailure(err), errors.Is(err, archive.ErrUnavailable):
+		return nil, err
+	case !isSpared:
 		return nil, refusal
 	}
 	return loaded, nil
 }
 
-// isSparedIn reports whether out can be read, and an earlier release has begun the sweep there.
-func (s *Sweep) isSparedIn(ctx context.Context, out string) bool {
-	store, _ := openIfUsed(ctx, out)
+// isSparedIn reports whether an earlier release has begun the sweep in out.
+func (s *Sweep) isSparedIn(ctx context.Context, out string) (bool, error) {
+	store, err := openIfUsed(ctx, out)
 	if store == nil {
-		return false
+		return false, err
 	}
 	defer store.Close()
 	if store.hasRows(s.id) {
 		return store.hasOnlySparedRows(ctx, s.id)
 	}
-	found, _ := s.findByOrigin(ctx, store, nil, func(string) {})
-	return found != nil && store.hasOnlySparedRows(ctx, found.id)
+	found, err := s.findByOrigin(ctx, store, nil, func(string) {})
+	if found == nil {
+		return false, err
+	}
+	return store.hasOnlySparedRows(ctx, found.id)
 }
 
 // hasOnlySparedRows reports whether a sweep has successful runs, and all were spared the refusals.
 // The runs of one build have the same rules, so it reads one of each.
-func (p *outputStore) hasOnlySparedRows(ctx context.Context, id string) bool {
+func (p *outputStore) hasOnlySparedRows(ctx context.Context, id string) (bool, error) {
 	spared := map[string]bool{}
 	for _, name := range p.rowFiles(id, Part{}) {
 		if spared[buildOf(name)] {
 			continue
 		}
-		if row, found := p.firstSuccess(ctx, name); found {
-			if !row.ruleVersion().IsSpared() {
-				return false
-			}
+		row, found, err := p.firstSuccess(ctx, name)
+		if err != nil || (found && !row.ruleVersion().IsSpared()) {
+			return false, err
+		}
+		if found {
 			spared[buildOf(name)] = true
 		}
 	}
-	return len(spared) > 0
+	return len(spared) > 0, nil
 }
 
 // errLostFork refuses a sweep of forks that is repeated without its checkpoint.

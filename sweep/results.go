@@ -26,6 +26,16 @@ import (
 // are complete: the execution is a part, or the merge that follows one.
 func (e *execution) shared() bool { return e.Part.Of > 0 || e.Merge }
 
+// checkObjects is checkOutput for an object store. It must precede every change of the store.
+func (e *execution) checkObjects(ctx context.Context) error {
+	// A part relies on the part that has claimed Out, since the check reads all earlier results.
+	if _, claimed := e.resultsMark(e.store.sizes); e.dir == e.Out || (claimed && e.Part.Of > 0) {
+		return nil
+	}
+	_, err := resultstore.Check(ctx, e.store.Archive, e.Out, append(e.Files(), asrun.Scenario, asrun.Inputs))
+	return storeError(err)
+}
+
 // claim prepares Out for this sweep before its first run. It writes the scenario, unless Out has
 // results: those keep their own until new ones take their place.
 func (e *execution) claim(ctx context.Context) error {
@@ -59,7 +69,8 @@ func (e *execution) claim(ctx context.Context) error {
 // earlierResults returns the results that Out has, and makes sure that its files are protected.
 func (e *execution) earlierResults(ctx context.Context) (written.Results, error) {
 	if e.dir != e.Out {
-		return resultstore.Check(ctx, e.store.Archive, e.Out, append(e.Files(), asrun.Scenario, asrun.Inputs))
+		results, err := resultstore.Read(ctx, e.store.Archive)
+		return results, storeError(err)
 	}
 	return written.ResultsIn(e.dir), written.Guard(e.dir)
 }
@@ -205,7 +216,7 @@ func (e *execution) deliver(ctx context.Context, d *Drive, dir string) (string, 
 func (e *execution) upload(ctx context.Context, d *Drive, dir string, names []string) (string, error) {
 	to, err := resultstore.Open(ctx, e.Out, written.ResultsIn(dir).Extent, names)
 	if err != nil {
-		return "", err
+		return "", storeError(err)
 	}
 	defer to.Close()
 	folder := ""
@@ -218,7 +229,9 @@ func (e *execution) upload(ctx context.Context, d *Drive, dir string, names []st
 	}
 	for _, name := range names {
 		if name == summary.File {
-			to.RemoveEarlier(ctx, tables)
+			if err := to.RemoveEarlier(ctx, tables); err != nil {
+				return "", storeError(err)
+			}
 		}
 		if err := putResult(ctx, to.Archive, dir, name); err != nil {
 			return "", err

@@ -68,15 +68,19 @@ func (s *Sweep) Following(row Row) *Sweep {
 }
 
 // followingStored is Following for the rows that other builds have in a store, if any.
-func (s *Sweep) followingStored(ctx context.Context, store *outputStore) *Sweep {
-	if row, isStored := store.newestRules(ctx)[s.id]; isStored {
-		return s.Following(row)
+func (s *Sweep) followingStored(ctx context.Context, store *outputStore) (*Sweep, error) {
+	rows, err := store.newestRules(ctx)
+	if err != nil {
+		return nil, err
 	}
-	return s
+	if row, isStored := rows[s.id]; isStored {
+		return s.Following(row), nil
+	}
+	return s, nil
 }
 
 // newestRules returns, by id, a row with the newest rule version among those of other builds.
-func (p *outputStore) newestRules(ctx context.Context) map[string]Row {
+func (p *outputStore) newestRules(ctx context.Context) (map[string]Row, error) {
 	rowsName := rowsPattern()
 	newest := map[string]Row{}
 	seen := map[string]bool{}
@@ -89,25 +93,30 @@ func (p *outputStore) newestRules(ctx context.Context) map[string]Row {
 		if build == version.Build() || seen[id+build] {
 			continue
 		}
-		row, found := p.firstSuccess(ctx, name)
+		row, found, err := p.firstSuccess(ctx, name)
+		if err != nil {
+			return nil, err
+		}
 		seen[id+build] = found
 		if found && row.ruleVersion() >= newest[id].ruleVersion() {
 			newest[id] = row
 		}
 	}
-	return newest
+	return newest, nil
 }
 
 // firstSuccess returns the first successful row in a file of the ledger.
-func (p *outputStore) firstSuccess(ctx context.Context, name string) (Row, bool) {
+func (p *outputStore) firstSuccess(ctx context.Context, name string) (_ Row, found bool, _ error) {
 	var content bytes.Buffer
-	_ = p.Get(ctx, ledgerDir+"/"+name, &content) // openLedger reports a file that it cannot read.
+	if err := p.Get(ctx, ledgerDir+"/"+name, &content); isStoreFailure(err) {
+		return Row{}, false, err
+	}
 	for line := range bytes.Lines(content.Bytes()) {
 		var row Row
 		_, _, data, ok := decodeLine(line)
 		if ok && json.Unmarshal(data, &row) == nil && row.Error == "" {
-			return row, true
+			return row, true, nil
 		}
 	}
-	return Row{}, false
+	return Row{}, false, nil
 }

@@ -194,6 +194,9 @@ func (e *execution) run(ctx context.Context, sources []*outputStore, lock bool) 
 		return nil, err
 	}
 	defer e.store.Close()
+	if err := e.checkObjects(ctx); err != nil {
+		return nil, err
+	}
 	if err := e.openLedger(ctx, sources); err != nil {
 		return nil, err
 	}
@@ -253,10 +256,10 @@ func (e *execution) openLedger(ctx context.Context, sources []*outputStore) (err
 			e.samples[buildOf(name)] = sample
 		}
 	}
-	if sources == nil {
-		e.reviewPredecessors(ctx)
+	if sources != nil {
+		return nil
 	}
-	return nil
+	return e.reviewPredecessors(ctx)
 }
 
 func thisBuild() (string, error) {

@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -114,6 +115,10 @@ func storeError(err error) error {
 	return &StoreError{err}
 }
 
+// isStoreFailure reports whether the store has failed, as opposed to lacking a file or having a
+// damaged one. Such an error says nothing about the file.
+func isStoreFailure(err error) bool { return errors.As(err, new(*StoreError)) }
+
 // openOutputStore opens a store and lists its ledger.
 func openOutputStore(ctx context.Context, where string) (*outputStore, error) {
 	a, err := archive.OpenResults(ctx, where)
@@ -129,8 +134,14 @@ func openOutputStore(ctx context.Context, where string) (*outputStore, error) {
 
 // openIfUsed is openOutputStore, but returns nil for a directory without a ledger.
 func openIfUsed(ctx context.Context, where string) (*outputStore, error) {
-	if _, err := os.Stat(filepath.Join(where, ledgerDir)); err != nil && !archive.IsURL(where) {
+	if archive.IsURL(where) {
+		return openOutputStore(ctx, where)
+	}
+	switch _, err := os.Stat(filepath.Join(where, ledgerDir)); {
+	case errors.Is(err, fs.ErrNotExist), errors.Is(err, syscall.ENOTDIR):
 		return nil, nil
+	case err != nil:
+		return nil, &record.DirError{Dir: where, Err: err}
 	}
 	return openOutputStore(ctx, where)
 }

@@ -2,7 +2,6 @@ package sweep
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/simnode/simnode/sweep/internal/workers"
@@ -17,7 +16,7 @@ func (e *execution) keepSuspects(ctx context.Context) error {
 	var earlier workers.Record
 	if _, exists := e.store.sizes[file]; exists {
 		// A file that is damaged or has just been removed costs at most another kill.
-		if err := e.store.read(ctx, file, &earlier); errors.As(err, new(*StoreError)) {
+		if err := e.store.read(ctx, file, &earlier); isStoreFailure(err) {
 			return err
 		}
 	}

@@ -3,7 +3,6 @@ package sweep
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -75,7 +74,7 @@ func (e *execution) newChecker(ctx context.Context, d *Drive) (*checker, error) 
 		return c, nil
 	}
 	// A file that is damaged costs only another check.
-	if err := e.store.read(ctx, c.file(), &c.passed); errors.As(err, new(*StoreError)) {
+	if err := e.store.read(ctx, c.file(), &c.passed); isStoreFailure(err) {
 		return nil, err
 	}
 	for build, points := range c.passed.Points {

@@ -177,6 +177,9 @@ func explainAzure(e *storeError) *storeError {
 	switch e.code {
 	case "BlobAlreadyExists":
 		e.status = http.StatusPreconditionFailed
+	case "BlobArchived", "BlobBeingRehydrated": // Their status, 409, would have them repeated.
+		e.status = http.StatusForbidden
+		e.advice = coldObject
 	case "ContainerNotFound":
 		e.advice = "no such container (create it first)"
 	case "InvalidResourceName", "OutOfRangeInput":

@@ -20,6 +20,7 @@ import (
 
 const (
 	noSuchBucket = "no such bucket (create it first)"
+	coldObject   = "the object is in a storage class that cannot be read; restore it first"
 	overloaded   = "the store is overloaded or failing; try again later"
 )
 

@@ -4,7 +4,6 @@ package archive
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -164,8 +163,6 @@ func (r *cloudReader) readOnce(p []byte) (int, error) {
 	}
 	return n, io.EOF
 }
-
-var errReplaced = errors.New("the object was replaced or removed while it was being read: try again")
 
 // reconnect requests the object from r.offset on.
 func (r *cloudReader) reconnect() (err error) {

@@ -19,6 +19,9 @@ var (
 	ErrUnknown = errors.New("no such checkpoint")
 	// ErrStalled means that an object store moved no data for too long, in several attempts.
 	ErrStalled = errors.New("the object store has stopped responding")
+	// ErrUnavailable means that an object store has failed for the moment: it throttles, has an error
+	// of its own, stalls or cannot be reached. The same command may succeed later.
+	ErrUnavailable = errors.New("the object store has failed for the moment")
 	// ErrOverwrites means that an object store replaces an object when told only to create it.
 	ErrOverwrites = errors.New("the store ignores conditional writes (If-None-Match)")
 )
@@ -45,6 +48,10 @@ func (e *DamageError) Error() string {
 }
 
 func (e *DamageError) Unwrap() error { return e.Err }
+
+// IsMissing reports whether err says that an object does not exist. No other error allows that
+// conclusion.
+func IsMissing(err error) bool { return errors.Is(err, errMissing) }
 
 // OtherRunError reports that an archive belongs to another run. The archive is left unchanged.
 type OtherRunError struct {
@@ -77,6 +84,8 @@ type storeError struct {
 	code string
 	// transient is set if the same request may succeed when it is sent again.
 	transient bool
+	// isOverBudget is set in place of transient once the store's budget allows no retry.
+	isOverBudget bool
 	// retryAfter is the pause that the store has asked for, or 0.
 	retryAfter time.Duration
 	// attempts is how often the request is worth trying, or 0 for the usual number.
@@ -91,6 +100,13 @@ type storeError struct {
 func (e *storeError) Error() string { return e.text }
 
 func (e *storeError) Unwrap() error { return e.err }
+
+func (e *storeError) Is(target error) bool {
+	return target == ErrUnavailable && (e.transient || e.isOverBudget || e.status == http.StatusConflict)
+}
+
+// unavailable returns an error with the text of err that wraps ErrUnavailable.
+func unavailable(err error) error { return &storeError{transient: true, text: err.Error(), err: err} }
 
 // httpStatus returns the status code of an object store's error response, or 0 for any other error.
 func httpStatus(err error) int {

@@ -49,6 +49,9 @@ func (a *Archive) failed(doing, key string, err error) error {
 	if e, ok := errors.AsType[*storeError](err); ok && e.advice != "" {
 		doing = e.advice + ": " + doing
 	}
+	if a.dir == "" && (errors.Is(err, context.DeadlineExceeded) || errors.Is(err, errReplaced)) {
+		err = unavailable(err)
+	}
 	return fmt.Errorf("archive %s: %s %s: %w", a.where, doing, key, err)
 }
 
@@ -60,7 +63,10 @@ func (a *Archive) damage(number uint64, key string, err error) error {
 	return &DamageError{Where: a.where, Object: key, Number: number, Err: err}
 }
 
-var errMissing = errors.New("it is missing")
+var (
+	errMissing  = errors.New("it is missing")
+	errReplaced = errors.New("the object was replaced or removed while it was being read: try again")
+)
 
 func (a *Archive) exists(ctx context.Context, key string) (bool, error) {
 	there, err := a.bucket.exists(ctx, a.prefix+key)

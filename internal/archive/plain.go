@@ -36,7 +36,10 @@ func (a *Archive) Dirs(ctx context.Context, dir string) ([]string, error) {
 	return names, nil
 }
 
-// Get copies an object to w.
+// Has reports whether an object exists.
+func (a *Archive) Has(ctx context.Context, key string) (bool, error) { return a.exists(ctx, key) }
+
+// Get copies an object to w. If there is no such object, IsMissing holds for the error.
 func (a *Archive) Get(ctx context.Context, key string, w io.Writer) error {
 	return a.withObject(ctx, 0, key, func(r *objectReader) error { return r.copyTo(w) })
 }

@@ -59,6 +59,7 @@ func (s *s3Store) explainWithinBudget(e *storeError) *storeError {
 	if explainS3(e).transient {
 		_, spent := s.budget.GetRetryToken(context.Background(), e)
 		e.transient = spent == nil
+		e.isOverBudget = spent != nil
 	}
 	return e
 }
@@ -86,6 +87,8 @@ func explainS3(e *storeError) *storeError {
 			"(add request_checksum_calculation=when_required to the URL)"
 	case e.code == "RequestTimeTooSkewed":
 		e.advice = wrongClock
+	case e.code == "InvalidObjectState":
+		e.advice = coldObject
 	case e.code == "AccessDenied":
 		e.advice = notAllowed(credentials, "permission to list, get, put and delete objects")
 	case e.code == "AuthorizationHeaderMalformed" || e.status == http.StatusMovedPermanently:

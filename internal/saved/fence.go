@@ -3,6 +3,8 @@ package saved
 import (
 	"context"
 	"errors"
+	"fmt"
+	"io/fs"
 	"time"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
@@ -56,6 +58,8 @@ func awaitRecorder(dir string) error {
 		return usage.Errorf("a node of an earlier run is still writing to %s: stop its process, "+
 			"or %w", dir, diagnosis.OtherOut())
 	}
-	// Ignore other errors: if the directory cannot be locked, no node has recorded into it.
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("cannot tell whether a node of an earlier run is still writing to %s: %w", dir, err)
+	}
 	return lock.Close()
 }

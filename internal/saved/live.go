@@ -47,10 +47,11 @@ func isRunning(path string) bool {
 	lock := filelock.Existing(d.file(lockFile))
 	defer lock.Close()
 	isFree, err := lock.TryRLock()
-	if lock.IsLocal() { // Such a lock does not show a run on another machine.
+	// A local lock does not show a run on another machine, and a failed attempt shows nothing.
+	if err != nil || lock.IsLocal() {
 		return isFile(d.file(listingFile))
 	}
-	return err == nil && !isFree
+	return !isFree
 }
 
 // listedEntry is an element of listingFile.

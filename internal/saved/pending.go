@@ -131,7 +131,7 @@ func (m *merge) fill(ctx context.Context, s *checkpoint.Store) (newest uint64, e
 		case !IsDamage(err):
 			return 0, err
 		case m.resume.Number == Latest:
-			return 0, refuseDamaged(n, err, cmp.Or(intactBefore(ctx, m.from, n), m.own))
+			return 0, refuseDamaged(ctx, m.from, n, err, m.own)
 		}
 	}
 	return newest, nil

@@ -139,7 +139,9 @@ func (d *Dir) fetchScenario(
 	}
 	d.Settings = d.Settings.portable()
 	d.Settings.After = next - 1
-	d.arriving = archivedSample(ctx, a, number)
+	if d.arriving, err = archivedSample(ctx, a, number); err != nil {
+		return err
+	}
 	d.Settings.Rules = cmp.Or(d.Settings.Rules, d.arriving.RuleVersion())
 	return stored.WriteFile(d.file(scenarioFile), bundle)
 }
@@ -177,7 +179,7 @@ func (d *Dir) fetchCheckpoint(ctx context.Context, a *archive.Archive, number ui
 		err = d.createRecorded(func(f record.FileState, w io.Writer) error { return a.ReadFile(ctx, number, f.Name, 0, w) })
 	}
 	if IsDamage(err) {
-		err = refuseDamaged(number, err, intactBefore(ctx, a, number))
+		err = refuseDamaged(ctx, a, number, err, 0)
 	}
 	if err != nil {
 		return nil, err
@@ -201,19 +203,32 @@ func (d *Dir) createRecorded(fill func(record.FileState, io.Writer) error) error
 	return d.verifyIn(d.Out(), r)
 }
 
+// isLost reports whether an archived checkpoint is damaged or pruned. Any other error says nothing
+// about the checkpoint.
+func isLost(err error) bool { return IsDamage(err) || errors.Is(err, archive.ErrUnknown) }
+
 // intactBefore returns the archive's newest intact checkpoint older than number, or 0.
-func intactBefore(ctx context.Context, a *archive.Archive, number uint64) uint64 {
-	numbers, _ := a.Numbers(ctx)
+func intactBefore(ctx context.Context, a *archive.Archive, number uint64) (uint64, error) {
+	numbers, err := a.Numbers(ctx)
 	for _, n := range slices.Backward(numbers) {
-		if n < number && a.Check(ctx, n) == nil {
-			return n
+		if n >= number {
+			continue
+		}
+		if err := a.Check(ctx, n); !isLost(err) {
+			return n, err
 		}
 	}
-	return 0
+	return 0, err
 }
 
-func refuseDamaged(number uint64, err error, intact uint64) error {
-	if intact == 0 {
+// refuseDamaged explains the damage err of an archived checkpoint. own is an intact checkpoint
+// outside the archive, or 0.
+func refuseDamaged(ctx context.Context, a *archive.Archive, number uint64, err error, own uint64) error {
+	intact, unknown := intactBefore(ctx, a, number)
+	if unknown != nil {
+		return fmt.Errorf("checkpoint %d cannot be used: %w; the older ones cannot be read: %w", number, err, unknown)
+	}
+	if intact = cmp.Or(intact, own); intact == 0 {
 		return usage.Errorf("checkpoint %d cannot be used: %w; no older checkpoint is intact", number, err)
 	}
 	at := fmt.Sprint(intact)

@@ -35,15 +35,22 @@ func (d *Dir) FindRules() {
 
 // archivedSample returns the sample of a checkpoint in an archive, or nil. For Latest it takes the
 // newest intact manifest.
-func archivedSample(ctx context.Context, a *archive.Archive, wanted uint64) *spotcheck.Sample {
-	numbers, _ := a.Numbers(ctx) // fetchCheckpoint reports errors.
+func archivedSample(ctx context.Context, a *archive.Archive, wanted uint64) (*spotcheck.Sample, error) {
+	numbers, err := a.Numbers(ctx)
+	if err != nil {
+		return nil, err
+	}
 	for _, number := range slices.Backward(numbers) {
 		if wanted != Latest && number != wanted {
 			continue
 		}
-		if c, err := a.Checkpoint(ctx, number); err == nil {
-			return PointOf(c.Manifest).Sample
+		c, err := a.Checkpoint(ctx, number)
+		if err == nil {
+			return PointOf(c.Manifest).Sample, nil
+		}
+		if !isLost(err) { // fetchCheckpoint reports a lost one.
+			return nil, err
 		}
 	}
-	return nil
+	return nil, nil
 }

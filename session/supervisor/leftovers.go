@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"time"
 
@@ -73,13 +74,13 @@ func RemoveLeftovers(dir string) {
 // removeDead removes a run's directory of nodes, unless the process that created it may be alive.
 func removeDead(path string) {
 	info, err := os.Lstat(filepath.Join(path, ownerFile))
-	if err != nil {
+	if errors.Is(err, os.ErrNotExist) {
 		if info, err := os.Lstat(path); err == nil && time.Since(info.ModTime()) > ownerlessGrace {
 			_ = os.RemoveAll(path)
 		}
 		return
 	}
-	if !info.Mode().IsRegular() {
+	if err != nil || !info.Mode().IsRegular() {
 		return
 	}
 	owner := filelock.New(filepath.Join(path, ownerFile))
@@ -95,7 +96,11 @@ func removeDead(path string) {
 // excludesOwner reports whether holding the lock of an owner file shows that the owner is dead. A
 // local lock shows that only on the owner's machine, which the file then names.
 func excludesOwner(owner *filelock.Lock) bool {
-	machine, _ := os.ReadFile(owner.Path())
+	machine, err := os.ReadFile(owner.Path())
+	// Windows cannot read a locked file, and its locks are never local.
+	if err != nil && runtime.GOOS != "windows" {
+		return false
+	}
 	if len(machine) == 0 {
 		return !owner.IsLocal()
 	}

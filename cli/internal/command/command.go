@@ -222,7 +222,7 @@ func codeOf(err error) int {
 	case errors.Is(err, session.ErrNotStarted), errors.Is(err, errCancelled):
 		return Interrupted
 	case errors.As(err, new(*session.HungError)), errors.As(err, new(*rank.Error)),
-		errors.Is(err, archive.ErrStalled):
+		errors.Is(err, archive.ErrUnavailable):
 		return DiskHangs
 	case usage.Is(err), errors.As(err, new(*record.DirError)):
 		return BadUsage

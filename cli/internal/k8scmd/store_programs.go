@@ -164,8 +164,11 @@ func findStoredRun(ctx context.Context, results string, by study.Program) (*stor
 	defer a.Close()
 	names, err := a.Names(ctx)
 	for _, name := range names {
-		run, _ := a.Sub(name)           // Names returns only valid names
-		list, _ := run.Checkpoints(ctx) // the ranks remove checkpoints meanwhile
+		run, _ := a.Sub(name) // Names returns only valid names
+		list, err := run.Checkpoints(ctx)
+		if err != nil && !saved.IsDamage(err) { // the ranks remove checkpoints meanwhile
+			return nil, err
+		}
 		for _, c := range slices.Backward(list) {
 			// The builds of an earlier release are not known.
 			if sample := saved.PointOf(c.Manifest).Sample; by.Has(sample.Build) || len(by.Builds) == 0 {

@@ -54,18 +54,30 @@ func Put(ctx context.Context, a *archive.Archive, name string, file *os.File) er
 
 // isUsers reports whether an object exists, and simnode has not written it as it is. The releases
 // that made no marks have written the scenario, and the results that their summary lists.
-func isUsers(ctx context.Context, a *archive.Archive, name string, earlier written.Results) bool {
+func isUsers(ctx context.Context, a *archive.Archive, name string, earlier written.Results) (bool, error) {
 	if isInOwnFolder(name) {
-		return false
+		return false, nil
 	}
-	hasMarks := has(ctx, a, marksDir+name)
+	hasMarks, err := a.Has(ctx, marksDir+name)
+	if err != nil {
+		return false, unknownOwner(name, err)
+	}
 	if !hasMarks && (asrun.Is(name) || slices.Contains(earlier.Names, name)) {
-		return false
+		return false, nil
 	}
 	hash := xxhash.New()
-	// Without the right to list, a store does not tell a missing object from a forbidden one.
-	if a.Get(ctx, name, hash) != nil {
-		return false
+	if err := a.Get(ctx, name, hash); archive.IsMissing(err) {
+		return false, nil
+	} else if err != nil {
+		return false, unknownOwner(name, err)
 	}
-	return !has(ctx, a, markOf(name, hash.Sum64()))
+	isMarked, err := a.Has(ctx, markOf(name, hash.Sum64()))
+	if err != nil {
+		return false, unknownOwner(name, err)
+	}
+	return !isMarked, nil
+}
+
+func unknownOwner(name string, err error) error {
+	return fmt.Errorf("cannot tell whether %s may be replaced, so no result is changed: %w", name, err)
 }

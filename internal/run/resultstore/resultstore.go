@@ -1,5 +1,8 @@
 // Package resultstore does for results in an object store what package written does for a
 // directory: it replaces and removes only what simnode has written as it is.
+//
+// Only the answer "not found" makes an object absent. Any other failure to read a result, a mark or
+// a listing is an error, and all of them are read before the first result is replaced.
 package resultstore
 
 import (
@@ -50,34 +53,58 @@ func open(ctx context.Context, where string, names []string) (*Store, written.Ex
 	if err != nil {
 		return nil, 0, usage.Wrap(err)
 	}
+	s := &Store{Archive: a, Where: where}
 	earlier, err := Check(ctx, a, where, names)
+	if err == nil {
+		s.outdated, err = outdated(ctx, a, earlier, names)
+	}
 	if err != nil {
 		return nil, 0, errors.Join(err, a.Close())
 	}
-	s := &Store{Archive: a, Where: where}
-	tables, _ := a.List(ctx, dataset.Root) // A run can do without the right to list.
+	return s, earlier.Extent, nil
+}
+
+// outdated lists simnode's earlier results that are not among the names of the new ones.
+func outdated(ctx context.Context, a *archive.Archive, earlier written.Results, names []string) (list []string, _ error) {
+	tables, err := a.List(ctx, dataset.Root)
+	if err != nil {
+		return nil, err
+	}
 	for name := range tables {
 		if key := dataset.Root + "/" + name; dataset.IsKey(key) {
-			s.outdated = append(s.outdated, key)
+			list = append(list, key)
 		}
 	}
 	if earlier.Extent != written.NoSummary {
 		earlier.Names = append(earlier.Names, asrun.Inputs)
 	}
 	for _, name := range earlier.Names {
-		if !slices.Contains(names, name) && !isUsers(ctx, a, name, earlier) {
-			s.outdated = append(s.outdated, name)
+		if slices.Contains(names, name) {
+			continue
+		}
+		mustStay, err := isUsers(ctx, a, name, earlier)
+		if err != nil {
+			return nil, err
+		}
+		if !mustStay {
+			list = append(list, name)
 		}
 	}
-	return s, earlier.Extent, nil
+	return list, nil
 }
 
-// Check returns the results in a store. It returns a usage error if one of the named objects is the
-// user's.
+// Check is Read, and returns a usage error if one of the named objects is the user's.
 func Check(ctx context.Context, a *archive.Archive, where string, names []string) (written.Results, error) {
-	earlier := read(ctx, a)
+	earlier, err := Read(ctx, a)
+	if err != nil {
+		return earlier, err
+	}
 	for _, name := range names {
-		if isUsers(ctx, a, name, earlier) {
+		mustStay, err := isUsers(ctx, a, name, earlier)
+		if err != nil {
+			return earlier, err
+		}
+		if mustStay {
 			return earlier, usage.Errorf("%s was edited or is not known to be simnode's, and would be replaced: "+
 				"rename or remove it, or %w", archive.Join(archive.Shown(where), name), diagnosis.OtherOut())
 		}
@@ -86,9 +113,9 @@ func Check(ctx context.Context, a *archive.Archive, where string, names []string
 }
 
 // RemoveEarlier removes the earlier results that the new ones lack. tables has the keys of the
-// tables that a new sweep has kept. Call it once the new files are there, before their summary
-// replaces the list of the earlier ones.
-func (s *Store) RemoveEarlier(ctx context.Context, tables map[string]bool) {
+// tables that a new sweep has kept. Call it once the new files are there. After an error, the new
+// summary must not replace the earlier one, whose list the next attempt needs.
+func (s *Store) RemoveEarlier(ctx context.Context, tables map[string]bool) error {
 	var group errgroup.Group
 	group.SetLimit(parallelDeletes)
 	for _, name := range s.outdated {
@@ -96,28 +123,25 @@ func (s *Store) RemoveEarlier(ctx context.Context, tables map[string]bool) {
 			group.Go(func() error { return s.Delete(ctx, name) })
 		}
 	}
-	_ = group.Wait() // A run can do without the right to delete.
+	return group.Wait()
 }
 
-// read transfers no more of the summary than is needed.
-func read(ctx context.Context, a *archive.Archive) written.Results {
+// errEnough ends the transfer of a summary whose start has told all.
+var errEnough = errors.New("the rest is not needed")
+
+// Read returns the results in a store. It transfers no more of the summary than is needed.
+func Read(ctx context.Context, a *archive.Archive) (written.Results, error) {
+	var err error
 	r, w := io.Pipe()
-	done := wait.Go(func() { w.CloseWithError(a.Get(ctx, summary.File, w)) })
+	done := wait.Go(func() {
+		err = a.Get(ctx, summary.File, w)
+		w.CloseWithError(err)
+	})
 	results := written.ReadResults(r)
-	r.Close()
+	r.CloseWithError(errEnough)
 	<-done
-	return results
-}
-
-func has(ctx context.Context, a *archive.Archive, name string) bool {
-	var probe firstByte
-	return a.Get(ctx, name, &probe) == nil || probe.hasCome
-}
-
-// firstByte ends a transfer as soon as it has begun.
-type firstByte struct{ hasCome bool }
-
-func (f *firstByte) Write([]byte) (int, error) {
-	f.hasCome = true
-	return 0, io.ErrClosedPipe
+	if err == nil || errors.Is(err, errEnough) || archive.IsMissing(err) {
+		return results, nil
+	}
+	return written.Results{}, unknownOwner(summary.File, err)
 }

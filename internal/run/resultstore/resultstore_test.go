@@ -56,7 +56,9 @@ func (s store) deliver(text string, isKilled bool, tables ...string) error {
 		put(name, text)
 	}
 	if !isKilled {
-		to.RemoveEarlier(ctx, nil)
+		if err := to.RemoveEarlier(ctx, nil); err != nil {
+			return err
+		}
 		put("summary.json", summaryOf(tables...))
 	}
 	return nil

@@ -44,6 +44,9 @@ func (r *rank) withOwnResults(
 	}
 	defer release()
 	d, from, why := r.fetchClosing(ctx, p, closing, dir)
+	if errors.Is(why, archive.ErrUnavailable) {
+		return nil, &Error{why}
+	}
 	if why != nil {
 		verdict, err := p.KeepResults(ctx, end.Sample, why)
 		return end, r.reportCheck(p, verdict.Note, err)

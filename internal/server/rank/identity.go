@@ -7,6 +7,7 @@ import (
 	"errors"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved"
@@ -194,6 +195,8 @@ func (r *rank) spotCheck(ctx context.Context, p *plan.Plan, end *rankwork.Ending
 	case usage.Is(err):
 		return nil, err
 	case end == nil && err != nil: // a finished run does not need its checkpoints
+		return nil, &Error{err}
+	case errors.Is(err, archive.ErrUnavailable) && end.Sample != nil && !end.Sample.HasOwnResults():
 		return nil, &Error{err}
 	case end == nil:
 		note, err := p.SpotCheckOn(ctx, r.config.JobNodes, was, false)

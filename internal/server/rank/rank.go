@@ -60,6 +60,14 @@ type Error struct{ Err error }
 func (e *Error) Error() string { return e.Err.Error() }
 func (e *Error) Unwrap() error { return e.Err }
 
+// unlessUsage makes err an *Error, unless it is nil or only the user can remove its cause.
+func unlessUsage(err error) error {
+	if err == nil || (usage.Is(err) && !errors.Is(err, archive.ErrUnavailable)) {
+		return err
+	}
+	return &Error{err}
+}
+
 type rank struct {
 	config Config
 	log    *slog.Logger
@@ -145,7 +153,12 @@ func (r *rank) execute(ctx context.Context, o session.Options) (end *rankwork.En
 		return nil, err
 	}
 	defer r.store.Close()
-	end, _ = r.store.ending(ctx, "")
+	if end, err = r.store.ending(ctx, ""); err == nil && end == nil {
+		err = p.CheckObjects(ctx, r.out)
+	}
+	if err != nil {
+		return nil, unlessUsage(err)
+	}
 	r.node.Closing = p.TakesClosing() && takesCheckpoints(r.run.Spec)
 	if end, err = r.spotCheck(ctx, p, end); err != nil {
 		return nil, err

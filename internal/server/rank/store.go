@@ -138,11 +138,8 @@ func openStore(ctx context.Context, c Config, p *plan.Plan, out string, r turns.
 	if errors.Is(err, archive.ErrOverwrites) { // another rank would fare no better
 		err = usage.Wrap(err)
 	}
-	if err != nil && !usage.Is(err) {
-		err = &Error{err}
-	}
 	if err != nil {
-		return nil, errors.Join(err, a.Close())
+		return nil, errors.Join(unlessUsage(err), a.Close())
 	}
 	if _, err := a.Run(ctx); err == nil {
 		s.log.Warn("the archive holds a run of run --archive, which ranks do not continue: to continue "+
