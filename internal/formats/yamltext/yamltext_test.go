@@ -3,6 +3,7 @@ package yamltext_test
 import (
 	"encoding/json"
 	"errors"
+	"os"
 	"strings"
 	"testing"
 
@@ -19,33 +20,19 @@ func asJSON(text string) string {
 	return string(data)
 }
 
-// The releases have read these texts in this way, so stored scenarios may have them.
+// The releases have read these texts in this way, so stored scenarios may have them. The editor's
+// page has a reader of its own, whose tests use the same file.
 func TestSpellingsOutsideTheStandardKeepTheirMeaning(t *testing.T) {
-	for text, want := range map[string]string{
-		"{b:1}":                        `{"b":1}`,
-		`{a:[1,2],b:{c:d},e:"x, y"}`:   `{"a":[1,2],"b":{"c":"d"},"e":"x, y"}`,
-		"{at:12:30, a: it's: x}":       `{"a":"it's: x","at":"12:30"}`,
-		"{a: http://x:80/y, b:/c}":     `{"a":"http://x:80/y","b:/c":null}`,
-		"[12:30, b:]":                  `["12:30","b:"]`,
-		"{, b: c]}":                    `{"b":"c]"}`,
-		"a:\n  b: [{c: 1},\n{d: 2}\n]": `{"a":{"b":[{"c":1},{"d":2}]}}`,
-		"-\n{a: 1}":                    `[{"a":1}]`,
-		"[- 5]":                        `[[5]]`,
-		"[\n - 1\n - 2,\n - 3\n]":      `[[1,2],[3]]`,
-		" a: [-, %]\n b: ,x":           `{"a":["-","%"],"b":",x"}`,
-		`a: "x"#comment`:               `{"a":"x"}`,
-		`a: "\ud83d\ude00"`:            `{"a":"😀"}`,
-		"a: &größe 1\nb: *größe":       `{"a":1,"b":1}`,
-		"a:\n  \tb: 1\n  c: 2":         `{"a":{"b":1,"c":2}}`,
-		"a: 5\tkm":                     `{"a":"5km"}`,
-		"a:\n[1]\nb:\nc\nd:\ne: 1":     `{"a":[1],"b":"c","d":null,"e":1}`,
-		"a: x\u2028y # \u0085 z: 1":    `{"a":"x\u2028y"}`,
-		"a: |-\n  x  \n":               `{"a":"x"}`,
-		"{1: 2024-01-01, b: 12e45}":    `{"1":"2024-01-01","b":"12e45"}`,
-		"a: |\n  {b:1} # 'c\nd: {e:1}": `{"a":"{b:1} # 'c\n","d":{"e":1}}`,
-		"a: x\n  {b:1}\nc: '{d:1}'":    `{"a":"x {b:1}","c":"{d:1}"}`,
-	} {
-		if got := asJSON(text); got != want {
+	data, err := os.ReadFile("testdata/spellings.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var spellings map[string]json.RawMessage
+	if err := json.Unmarshal(data, &spellings); err != nil {
+		t.Fatal(err)
+	}
+	for text, want := range spellings {
+		if got := asJSON(text); got != string(want) {
 			t.Errorf("%q: got %s, want %s", text, got, want)
 		}
 	}

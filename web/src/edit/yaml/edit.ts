@@ -54,13 +54,21 @@ function applied(source: Source, changes: Change[]): Source {
   try {
     const all = changes.flatMap((change) => splices(source, change));
     const path = changes.length === 1 ? affectedPath(changes[0]) : [];
-    return checked(source, spliced(source, all), expected, path);
+    const text = spliced(source, all);
+    // Removing a first member while adding another leaves "{,", which only simnode would read.
+    const leavesComma = changes.length > 1 && leadingCommas(text) > leadingCommas(source.text);
+    if (leavesComma) throw new Error("The changes depend on each other.");
+    return checked(source, text, expected, path);
   } catch (error) {
     if (changes.length === 1) throw error;
     const half = Math.floor(changes.length / 2);
     const halfway = applied(source, changes.slice(0, half));
     return applied(halfway, changes.slice(half));
   }
+}
+
+function leadingCommas(text: string): number {
+  return text.match(/\{(?:\s|#.*\r?\n)*,/g)?.length ?? 0;
 }
 
 /** affectedPath leads to the innermost value that is different after a change. */

@@ -20,7 +20,8 @@ export function uncut(text: string): Cut {
 
 export function cutEntries(text: string): Cut {
   const found = section.exec(text);
-  if (!found) return uncut(text);
+  // For a pattern, these two characters end a line. For simnode they do not.
+  if (!found || /[\u2028\u2029]/.test(text)) return uncut(text);
   const [whole, list, margin] = found;
   const [first, ...entries] = list.split(new RegExp(`^(?=${margin}-\\s)`, "m"));
   if (!entries.length) return uncut(text);

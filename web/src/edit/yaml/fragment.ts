@@ -23,7 +23,7 @@ export function written(source: Source, path: Path): string {
 
 export function hasComments({ text }: Source): boolean {
   const unquoted = text.replace(/"(\\.|[^"\\])*"|'[^'\n]*'/g, "");
-  return /(^|\s)#/.test(unquoted);
+  return /(^|[\s,[\]{}])#/.test(unquoted);
 }
 
 /** withoutAnchors returns the text of a fragment with its aliases, but without its anchors. */

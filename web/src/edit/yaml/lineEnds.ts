@@ -13,7 +13,10 @@ export function spliced({ text, plain }: Source, splices: Splice[]): string {
   const usual = firstLineEnd(text) ?? "\n";
   const adapted = splices.map(([from, to, replacement]): Splice => {
     const nearby = firstLineEnd(text.slice(Math.max(from - longestLineEnd, 0)));
-    return [from, to, replacement.replace(/\r?\n/g, nearby ?? usual)];
+    // A comment may touch a bracket or a quote, but would become a part of a plain text.
+    const touchesComment = plain[to] === "#" && /\S$/.test(replacement || plain.charAt(from - 1));
+    const spaced = touchesComment ? `${replacement} ` : replacement;
+    return [from, to, spaced.replace(/\r?\n/g, nearby ?? usual)];
   });
   const hasLastLineBreak = plain.length === text.length;
   if (hasLastLineBreak) return joined(text, adapted) ?? text;

@@ -9,9 +9,10 @@ import {
   type YAMLMap,
   type YAMLSeq,
 } from "yaml";
+import { matchAt } from "./dialect";
 import { type Cut, cutEntries, simpleEntry, uncut } from "./entries";
 import { emptyNode, type Head, moved, type Node, rootHead, type Style } from "./node";
-import { inPlainWords, matchAt, type Parse, parseLeniently, parseStrictly } from "./syntax";
+import { inPlainWords, type Parse, parseLeniently, parseStrictly } from "./syntax";
 import { isMapping, type Mapping, membersOf, type Value } from "./value";
 
 type Parsed = ParsedNode | null;
@@ -63,9 +64,10 @@ class Reader {
     return { root, anchors: this.anchors, entries: this.entries };
   }
 
-  private fail(at: number, why: string, cause?: Cause): never {
+  private fail(at: number, why: string, missingAnchor?: string): never {
     const before = this.text.slice(0, Math.min(at, this.text.length - 1));
-    throw new Error(`Line ${before.split("\n").length}: ${why}.`, { cause });
+    const cause: Cause = { line: before.split("\n").length, missingAnchor };
+    throw new Error(`Line ${cause.line}: ${why}.`, { cause });
   }
 
   private parse(piece: string, base: number): Parsed {
@@ -102,7 +104,7 @@ class Reader {
   private fillAlias(node: Node, name: string): void {
     const anchored = this.anchors.get(name);
     if (!anchored) {
-      this.fail(node.from, `the alias *${name} has no anchor above it`, { missingAnchor: name });
+      this.fail(node.from, `the alias *${name} has no anchor above it`, name);
     }
     node.style = "*";
     node.value = anchored.value;
@@ -205,4 +207,4 @@ class Reader {
 }
 
 /** Cause is the data beside the text of an error of read. */
-export type Cause = { missingAnchor: string };
+export type Cause = { line: number; missingAnchor?: string };

@@ -1,7 +1,8 @@
 import type { Path } from "../answers";
+import { matchAt } from "./dialect";
 import { emptyNode, type Node, rootHead } from "./node";
 import { type Cause, read, type Tree } from "./reader";
-import { matchAt, normalised } from "./syntax";
+import { normalised } from "./syntax";
 
 /** Source is a YAML text that has been read. It finds nodes and lines, and never changes. */
 export class Source {

@@ -1,35 +1,65 @@
 // Makes the YAML library accept what simnode accepts, and puts its errors into plain words.
-import { Composer, type CST, type Document, Lexer, Parser, parseDocument } from "yaml";
+import { type Document, isScalar, parseDocument, visit } from "yaml";
+import { respellings } from "./dialect";
+import { joined, type Splice } from "./diff";
 
 export type Parse = (text: string) => Document.Parsed;
 
 const options = { schema: "failsafe", prettyErrors: false };
 
+/** parseStrictly insists that the lines inside brackets and quotes are indented. */
 export function parseStrictly(text: string): Document.Parsed {
-  return parseDocument(text, options);
-}
-
-/** LexerState is private to the library, which has no option for what parseLeniently does. */
-interface LexerState {
-  flowLevel: number;
-  indentNext: number;
+  return parseRespelled(text, respellings(text, false));
 }
 
 /** parseLeniently accepts any indentation inside brackets and quotes, as simnode does. */
 export function parseLeniently(text: string): Document.Parsed {
-  const lexer = new Lexer();
-  const state = lexer as unknown as LexerState;
-  const parser = new Parser();
-  const tokens: CST.Token[] = [];
-  for (const lexeme of lexer.lex(text)) {
-    tokens.push(...parser.next(lexeme));
-    const quoteFollows = /["']/.test(text.charAt(parser.offset));
-    if (state.flowLevel > 0 || quoteFollows) state.indentNext = 0;
-  }
-  tokens.push(...parser.end());
-  const documents = [...new Composer(options).compose(tokens, true, text.length)];
-  if (documents.length > 1) throw new Error("The file has several documents.");
-  return documents[0];
+  return parseRespelled(text, respellings(text, true));
+}
+
+/** parseRespelled gives the nodes and errors the places and styles that they have in the text. */
+function parseRespelled(text: string, splices: Splice[]): Document.Parsed {
+  const document = parseDocument(joined(text, splices) ?? text, options);
+  const origin = origins(splices);
+  for (const error of document.errors) error.pos[0] = origin(error.pos[0]);
+  visit(document, {
+    Node(_, node) {
+      if (!node.range) return;
+      const [from, to] = node.range;
+      const start = origin(from);
+      const end = to > from ? origin(to, true) : start;
+      node.range = [start, end, end];
+      if (!isScalar(node)) return;
+      if (node.type === "QUOTE_SINGLE" && text[start] !== "'") node.type = "PLAIN";
+      if (node.type?.startsWith("BLOCK")) node.source = node.source?.replace(/(?<! ) +$/, "");
+    },
+  });
+  return document;
+}
+
+/**
+ * origins returns what leads from an offset of a spliced text back to the original. Where text was
+ * deleted, the end of a node lies before that text, and the start of a node behind it.
+ */
+function origins(splices: Splice[]): (at: number, isEnd?: boolean) => number {
+  let growth = 0;
+  const starts = splices.map(([from, to, text]) => {
+    const start = from + growth;
+    growth += text.length - (to - from);
+    return start;
+  });
+  return (at, isEnd = false) => {
+    let passed = 0;
+    for (let limit = starts.length; passed < limit;) {
+      const middle = (passed + limit) >> 1;
+      if (isEnd ? starts[middle] < at : starts[middle] <= at) passed = middle + 1;
+      else limit = middle;
+    }
+    if (!passed) return at;
+    const [from, to, text] = splices[passed - 1];
+    const behind = at - starts[passed - 1] - text.length;
+    return behind < 0 ? from : to + behind;
+  };
 }
 
 const translations: [jargon: RegExp, words: string][] = [
@@ -71,10 +101,4 @@ export function normalised(text: string): string {
     .replace(/\r(?!\n)/g, "\n")
     .replace(/^```/gm, "###")
     .replace(layoutSpaces, (layout) => layout.replace(/\p{Zs}/gu, " "));
-}
-
-/** matchAt returns what a sticky pattern matches at an offset of a text, or "". */
-export function matchAt(text: string, pattern: RegExp, at: number): string {
-  pattern.lastIndex = at;
-  return pattern.exec(text)?.[0] ?? "";
 }
