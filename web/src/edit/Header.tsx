@@ -2,9 +2,11 @@ import type { JSX } from "preact";
 import { Icon, IconButton } from "../parts/Icon";
 import type { Editor } from "./editor";
 import type { Status } from "./file/saver";
+import type { Pointer } from "./map/pointer";
 
 /** Header names the file, says whether it is saved, and has the buttons for the whole scenario. */
-export function Header({ editor }: { editor: Editor }): JSX.Element {
+export function Header({ pointer }: { pointer: Pointer }): JSX.Element {
+  const { editor } = pointer.scene;
   const { page, problems, draft, saver } = editor;
   const { blank } = draft.parsed;
   return (
@@ -24,15 +26,15 @@ export function Header({ editor }: { editor: Editor }): JSX.Element {
         icon="undo"
         label="Undo"
         shortcut="Ctrl+Z"
-        disabled={!draft.history.canUndo}
-        onClick={() => draft.undo()}
+        disabled={!pointer.canUndo}
+        onClick={() => pointer.undo()}
       />
       <IconButton
         icon="redo"
         label="Redo"
         shortcut="Ctrl+Y"
-        disabled={!draft.history.canRedo}
-        onClick={() => draft.redo()}
+        disabled={!pointer.canRedo}
+        onClick={() => pointer.redo()}
       />
       <IconButton
         icon="theme"

@@ -34,7 +34,7 @@ function Shell({ pointer }: { pointer: Pointer }): JSX.Element {
   const forms = useMemo(() => <Forms editor={editor} />, [editor.version]);
   return (
     <div class="app editor" aria-busy={editor.busy || Boolean(editor.forms?.renaming)}>
-      <Header editor={editor} />
+      <Header pointer={pointer} />
       {editor.draft.parsed.blank ? (
         <Start editor={editor} />
       ) : (

@@ -10,6 +10,8 @@ interface Shortcut {
   /** keys are in lower case. A "^" in front stands for Ctrl or Command. */
   keys: string[];
   act(pointer: Pointer, key: string, shift: boolean): void;
+  /** duringPress lets the keys act while the map is pressed. Other keys would disturb a drag. */
+  duringPress?: boolean;
 }
 
 /** arrows has the direction of each arrow key, to the east and to the north. */
@@ -21,6 +23,8 @@ const arrows: Record<string, Point> = {
 };
 /** mapKeys act only on the map, since buttons and tabs have their own use for them. */
 const mapKeys = [...Object.keys(arrows), "enter", " "];
+/** fields take all keys. Events from within CodeMirror have its host, ".code", as their target. */
+const fields = "input:not([type=checkbox]), select, textarea, .code";
 const panPixels = 60;
 const zoomFactor = 1.6;
 
@@ -30,6 +34,7 @@ export const shortcuts: Shortcut[] = [
     help: "Choose a tool",
     keys: [..."1234567"],
     act: (pointer, key) => pointer.choose(tools[Number(key) - 1]),
+    duringPress: true,
   },
   {
     label: "Enter",
@@ -38,33 +43,39 @@ export const shortcuts: Shortcut[] = [
     act: (pointer) => pointer.finish(),
   },
   { label: "Space", help: "Click in the middle of the map", keys: [" "], act: clickMiddle },
-  { label: "Esc", help: "Cancel", keys: ["escape"], act: cancel },
+  { label: "Esc", help: "Cancel", keys: ["escape"], act: cancel, duringPress: true },
   {
     label: "Arrows",
-    help: "Nudge the selection, further with Shift; without one, pan",
+    help: "Nudge the selection, further with Shift; without one or while drawing, pan",
     keys: Object.keys(arrows),
     act: nudgeOrPan,
   },
   {
     label: "Delete",
-    help: "Delete the selection",
+    help: "Delete the selection; while drawing, the last point",
     keys: ["delete", "backspace"],
-    act: ({ scene }) => remove(scene),
+    act: (pointer) => (pointer.drawing ? pointer.takeBack() : remove(pointer.scene)),
   },
   {
     label: "Ctrl+D",
     help: "Duplicate the selection",
     keys: ["^d"],
-    act: ({ scene }) => paste(scene),
+    act: ({ scene, drawing }) => drawing || paste(scene),
   },
   { label: "Ctrl+C", help: "Copy", keys: ["^c"], act: copy },
   {
     label: "Ctrl+V",
     help: "Paste at the pointer",
     keys: ["^v"],
-    act: ({ scene, copies, pointer }) => paste(scene, copies, pointer),
+    act: ({ scene, drawing, copies, pointer }) => drawing || paste(scene, copies, pointer),
   },
-  { label: "Ctrl+Z Y", help: "Undo, redo", keys: ["^z", "^y"], act: undoOrRedo },
+  {
+    label: "Ctrl+Z Y",
+    help: "Undo, redo; while drawing, point by point",
+    keys: ["^z", "^y"],
+    act: (pointer, key, shift) => (key === "^y" || shift ? pointer.redo() : pointer.undo()),
+    duringPress: true,
+  },
   { label: "Ctrl+Enter", help: "Run", keys: ["^enter"], act: ({ scene }) => scene.editor.run() },
   {
     label: "- +",
@@ -88,6 +99,7 @@ export function onKey(event: KeyboardEvent, pointer: Pointer): void {
   const shortcut = shortcuts.find(({ keys }) => keys.includes(key));
   if (!shortcut || hasOtherUse(event, key)) return;
   event.preventDefault();
+  if (pointer.pressed && !shortcut.duringPress) return;
   shortcut.act(pointer, key, event.shiftKey);
 }
 
@@ -96,7 +108,7 @@ function hasOtherUse(event: KeyboardEvent, key: string): boolean {
   const target = event.target as HTMLElement;
   if (event.altKey || event.defaultPrevented || document.querySelector("dialog[open]")) return true;
   if (key === "^c" && String(getSelection())) return true;
-  if (target.matches("input:not([type=checkbox]), select, textarea")) return key !== "^enter";
+  if (target.matches(fields)) return key !== "^enter";
   return mapKeys.includes(key) && !target.matches("body, .surface");
 }
 
@@ -106,13 +118,13 @@ function clickMiddle(pointer: Pointer): void {
 }
 
 function cancel(pointer: Pointer): void {
-  if (pointer.tool !== "select" || pointer.scene.held) pointer.choose("select");
+  if (pointer.tool !== "select" || pointer.pressed) pointer.choose("select");
   else pointer.scene.editor.select([]);
 }
 
-function nudgeOrPan({ scene: board }: Pointer, key: string, far: boolean): void {
+function nudgeOrPan({ scene: board, drawing }: Pointer, key: string, far: boolean): void {
   const [east, north] = arrows[key];
-  if (!board.selected.length) {
+  if (drawing || !board.selected.length) {
     board.pan(-panPixels * east, panPixels * north);
     return;
   }
@@ -125,9 +137,4 @@ function nudgeOrPan({ scene: board }: Pointer, key: string, far: boolean): void 
 function copy(pointer: Pointer): void {
   // The map's own items change their paths with the file.
   pointer.copies = originals(pointer.scene).map((copy) => ({ ...copy, item: { ...copy.item } }));
-}
-
-function undoOrRedo({ scene }: Pointer, key: string, shift: boolean): void {
-  if (key === "^y" || shift) scene.editor.draft.redo();
-  else scene.editor.draft.undo();
 }

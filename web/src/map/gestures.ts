@@ -31,6 +31,9 @@ export abstract class Presses<S extends Pick<Scene, "canvas" | "pan" | "zoom"> &
     canvas.addEventListener("wheel", (e) => this.wheel(e), { passive: false });
   }
 
+  /** pressed is set while a button or a finger is down on the map. */
+  get pressed(): boolean { return this.pointers.size > 0; }
+
   private wheel(e: WheelEvent): void {
     e.preventDefault();
     // A pinch on a touchpad comes as a wheel with Ctrl, in small steps.

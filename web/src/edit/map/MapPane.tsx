@@ -104,7 +104,8 @@ function Alerts({ editor }: { editor: Editor }): JSX.Element {
   );
 }
 
-const pointByPoint = "Click each point. Enter or a double click ends, and Esc cancels.";
+const pointByPoint =
+  "Click each point. Backspace takes one back, Enter or a double click ends, and Esc cancels.";
 const toolHints = {
   platform: "Click the map or a place. To scatter several, click an area. Press Esc to finish.",
   place: "Click the map. A place is a position with a name, for platforms, routes and rules.",

@@ -34,6 +34,29 @@ export class Pointer extends Presses<Board> {
   copies: Original[] = [];
   /** sketch has the points of the shape that is being drawn. */
   private sketch: Point[] = [];
+  /** takenBack has the points that undo has taken from the sketch, for redo. */
+  private takenBack: Point[] = [];
+
+  /** drawing is set while the tool of a shape is in hand, which finishing the shape puts down. */
+  get drawing(): boolean {
+    return this.tool !== "select" && this.tool !== "platform";
+  }
+
+  /**
+   * sketching is set from the first point on, even if undo has taken all points back. So one undo
+   * too many does not reach the file, where the next shape would make that undo final.
+   */
+  private get sketching(): boolean {
+    return this.sketch.length > 0 || this.takenBack.length > 0;
+  }
+
+  get canUndo(): boolean {
+    return this.sketching ? this.sketch.length > 0 : this.scene.editor.draft.history.canUndo;
+  }
+
+  get canRedo(): boolean {
+    return this.sketching ? this.takenBack.length > 0 : this.scene.editor.draft.history.canRedo;
+  }
 
   get templates(): string[] {
     const { draft, survey } = this.scene.editor;
@@ -62,7 +85,27 @@ export class Pointer extends Presses<Board> {
     if (section === "templates" && name !== this.template) this.chooseTemplate(String(name));
     this.tool = tool;
     this.sketch = [];
+    this.takenBack = [];
     this.release("cancelled");
+  }
+
+  /** undo takes back the latest thing: a drag, a point of the sketch, or else an edit. */
+  undo(): void {
+    if (this.sketching || this.pressed) this.takeBack();
+    else this.scene.editor.draft.undo();
+  }
+
+  /** takeBack cancels a drag and removes the last point of the sketch. The file stays as it is. */
+  takeBack(): void {
+    this.takenBack.push(...this.sketch.splice(-1));
+    this.release("cancelled");
+  }
+
+  redo(): void {
+    if (this.pressed) return;
+    if (!this.sketching) this.scene.editor.draft.redo();
+    this.sketch.push(...this.takenBack.splice(-1));
+    this.scene.editor.page.changed();
   }
 
   chooseTemplate(name: string): void {
@@ -84,6 +127,7 @@ export class Pointer extends Presses<Board> {
     if (tool === "select" || sketch.length < fewestPoints[tool]) return;
     this.tool = "select";
     this.sketch = [];
+    this.takenBack = [];
     const name = tool === "place" || tool === "route" ? tool : "area";
     const value = new Writer(board).value(tool, sketch);
     add(board, [{ section: `${name}s`, name, value }]);
@@ -198,6 +242,7 @@ export class Pointer extends Presses<Board> {
       return;
     }
     sketch.push(this.positionFor(form, pixel, sketch[0]));
+    this.takenBack = [];
     if (form !== "route" && form !== "polygon") this.finish();
   }
 
