@@ -480,10 +480,10 @@ test("a drag stays with its item when the file changes before the drop", async (
   await view.tab("Text");
   const write = (text) => async () => {
     writeFileSync(view.file.path, text);
-    await view.page.waitForFunction(
-      (text) => document.querySelector(".whole textarea").value === text,
-      text,
-    );
+    await view.page.waitForFunction((text) => {
+      const lines = document.querySelector(".whole .code").shadowRoot.querySelectorAll(".cm-line");
+      return [...lines].map((line) => line.textContent).join("\n") === text;
+    }, text);
   };
   const replaced = `${plane.replace(/.*Ada.*\n/, "")}  - {template: boat, name: Cy, at: [0 km, 20 km]}\n`;
   await view.drag([0, 0], [50, 50], write(replaced));

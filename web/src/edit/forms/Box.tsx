@@ -6,7 +6,7 @@ import { Picker } from "./controls";
 import { toggled } from "./line";
 import { type At, type Objection, type Outcome, overtaken, type Panel, type Typed } from "./panel";
 
-interface BoxProps extends At {
+export interface BoxProps extends At {
   label: string;
   /** saved is the text that the file has. */
   saved?: string;
@@ -18,6 +18,8 @@ interface BoxProps extends At {
   adds?: boolean;
   /** yaml is set for a text of several lines. */
   yaml?: boolean;
+  /** merge carries a typed text over to a saved text that has changed meanwhile, if it can. */
+  merge?: (typed: Typed) => string | undefined;
 }
 
 /** Typing is the unsaved text of one box. The panel holds it, so that it outlives the box. */
@@ -32,7 +34,8 @@ interface Typing {
   discard(): void;
 }
 
-function useTyping({ panel, path, label, saved = "", save, yaml }: BoxProps): Typing {
+export function useTyping(props: BoxProps): Typing {
+  const { panel, path, label, saved = "", save, yaml, merge } = props;
   const [, render] = useReducer((n: number, _: undefined) => n + 1, 0);
   const held = useRef<Typed | undefined>(undefined);
   const root = panel.draft.get([]);
@@ -58,8 +61,9 @@ function useTyping({ panel, path, label, saved = "", save, yaml }: BoxProps): Ty
     if (typed?.waiting) return;
     if (!typed || typed.text === typed.from || typed.text === saved) return hold();
     const at = panel.pathOf(typed);
-    const text = yaml ? typed.text : typed.text.trim();
-    const outcome = at && typed.from === saved ? save(text, at) : overtaken;
+    const own = yaml ? typed.text : typed.text.trim();
+    const text = typed.from === saved ? own : merge?.(typed);
+    const outcome = at && text !== undefined ? save(text, at) : overtaken;
     if (outcome instanceof Promise) {
       typed.waiting = true;
       panel.editor.changed();
@@ -120,18 +124,24 @@ export function Box(props: BoxProps): JSX.Element {
         <input {...attributes} />
       )}
       <Picker label={`Choose ${label}`} options={suggestions} pick={pick} />
-      {yaml && typed && !typed.objection && (
-        <button type="button" class="apply" onClick={typing.commit}>
-          Apply
-        </button>
-      )}
+      {yaml && <Apply typing={typing} />}
       <Refusal {...props} typing={typing} />
     </div>
   );
 }
 
+export function Apply({ typing }: { typing: Typing }): JSX.Element | null {
+  if (!typing.typed || typing.typed.objection) return null;
+  return (
+    <button type="button" class="apply" onClick={typing.commit}>
+      Apply
+    </button>
+  );
+}
+
 /** Refusal says why the text of a box is not saved, and offers ways to go on. */
-function Refusal({ saved = "", yaml, typing }: BoxProps & { typing: Typing }): JSX.Element | null {
+export function Refusal(props: BoxProps & { typing: Typing }): JSX.Element | null {
+  const { saved = "", yaml, typing } = props;
   const { objection, from } = typing.typed ?? {};
   if (!objection) return null;
   const fileHasChanged = from !== saved;
@@ -160,10 +170,8 @@ function Refusal({ saved = "", yaml, typing }: BoxProps & { typing: Typing }): J
 /** Yaml edits a value as it is written. */
 export function Yaml(props: At & { label: string; placeholder?: string }): JSX.Element {
   const { panel, path } = props;
-  const save = (text: string, at: Path) => {
-    const removes = !text.trim() && at.length > 0;
-    return panel.apply(removes ? { remove: at } : { source: at, to: text });
-  };
+  const save = (text: string, at: Path) =>
+    panel.apply(text.trim() ? { source: at, to: text } : { remove: at });
   return <Box {...props} yaml saved={panel.draft.source(path)} save={save} />;
 }
 

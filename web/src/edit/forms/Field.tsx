@@ -243,8 +243,11 @@ export function Adder({ panel, path }: At): JSX.Element {
     const at = [...above, name];
     const beginsMapping = panel.draft.get(at) === undefined && isNested(panel.book.schemaAt(at));
     const objection = beginsMapping ? panel.put(at, {}) : undefined;
-    if (!objection) panel.seek(at);
-    return objection;
+    if (objection) return objection;
+    // If a click has ended the typing, the click says where the user goes next.
+    if (panel.press.isHeld) panel.sought = at;
+    else panel.seek(at);
+    return undefined;
   };
   const label = `Add to ${path.at(-1)}`;
   return (

@@ -5,7 +5,6 @@ import { refusal } from "../../client";
 import type { Path, Reference } from "../answers";
 import type { Editor, Located } from "../editor";
 import { membersOf } from "../yaml/value";
-import { Yaml } from "./Box";
 import { Fold, Mark, Paged, Problem } from "./controls";
 import { Field, Mapping } from "./Field";
 import { Items } from "./Items";
@@ -13,6 +12,7 @@ import { lineOf, sentence, unique } from "./line";
 import { Panel, shapeSections, tabOf, tabs } from "./panel";
 import { isNested } from "./schema";
 import { Slots } from "./Template";
+import { WholeText } from "./WholeText";
 
 export function Forms({ editor }: { editor: Editor }): JSX.Element {
   const [status, setStatus] = useState("Loading…");
@@ -147,11 +147,7 @@ function Content({ panel }: { panel: Panel }): JSX.Element {
     case "problems":
       return <AllProblems panel={panel} />;
     case "text":
-      return (
-        <div class="whole">
-          <Yaml panel={panel} path={[]} label="The whole file" />
-        </div>
-      );
+      return <WholeText panel={panel} />;
     default:
       return <Items panel={panel} />;
   }

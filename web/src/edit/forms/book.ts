@@ -1,7 +1,7 @@
 // What belongs at a path of the scenario. The schema and the manual say which keys there are. The
 // compiler's survey says what is inherited, and which names a value may be.
-import type { Entry, Path, Reference, Template, Topic } from "../answers";
-import type { Editor } from "../editor";
+import type { Entry, Path, Reference, Survey, Template, Topic } from "../answers";
+import type { Draft } from "../draft";
 import { Source } from "../yaml/source";
 import { changed, isMapping, membersOf, type Value, valueAt } from "../yaml/value";
 import { texts, unique, unitIn } from "./line";
@@ -33,12 +33,18 @@ function isPosition(path: Path): boolean {
   return section === "platforms" && path.length === 3 && last === "at";
 }
 
+/** Reading is a text of the scenario, with the last survey of the file. */
+interface Reading {
+  readonly draft: Pick<Draft, "get" | "keys">;
+  readonly survey?: Survey;
+}
+
 export class Book {
   /** formerNames finds a renamed template in the survey, until the next survey arrives. */
   readonly formerNames = new Map<string, string>();
 
   constructor(
-    private readonly editor: Editor,
+    private readonly editor: Reading,
     readonly reference: Reference,
   ) {}
 

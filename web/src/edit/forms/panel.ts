@@ -6,6 +6,7 @@ import { type Editor, type SidePanel, within } from "../editor";
 import { followed } from "../yaml/follow";
 import { Book } from "./book";
 import { sentence } from "./line";
+import { Press } from "./press";
 
 export const tabs = ["templates", "platforms", "places", "scenario", "problems", "text"];
 export const shapeSections = ["places", "areas", "routes"];
@@ -60,6 +61,7 @@ interface Renaming {
 
 export class Panel implements SidePanel {
   readonly book: Book;
+  readonly press = new Press();
   /** typed has the texts that are not saved, which outlive their forms. */
   readonly typed = new Set<Typed>();
   /** guided is set for a new scenario, whose author is told the next step. */
