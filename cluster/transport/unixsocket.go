@@ -4,11 +4,18 @@ import (
 	"context"
 	"net"
 	"net/netip"
+	"runtime"
+
+	"github.com/simnode/simnode/internal/base/peeruser"
 )
 
 // A node that listens on a loopback address also listens on an abstract Unix socket, where the
 // system supports them. A frame costs a third as much on that socket as on TCP. With TLS the socket
 // is not used, because certificates then decide who may connect.
+
+// abstractSockets is true if the system supports abstract Unix sockets, whose names start with @
+// and have no file.
+const abstractSockets = runtime.GOOS == "linux"
 
 // listenUnix listens on the Unix socket that corresponds to the TCP address. It returns nil with
 // TLS, or if there is no such socket or listening fails; diallers then use TCP.
@@ -29,7 +36,7 @@ func (t *Transport) connect(ctx context.Context, addr string) (net.Conn, error) 
 	var d net.Dialer
 	if name, ok := unixSocketName(addr); ok && t.client == nil {
 		if conn, err := d.DialContext(ctx, "unix", name); err == nil {
-			if peerIsTrusted(conn) {
+			if peeruser.Check(conn) == nil { // any user of the machine can bind a free name
 				enlargeBuffer(conn)
 				return conn, nil
 			}

@@ -40,7 +40,11 @@ func openSocket(p *place) (s *socket, err error) {
 			_ = os.Remove(p.address) // Listen reports a socket that is still there
 		}
 	}
-	s.listener, err = net.Listen(p.network, p.address)
+	listen := ListenForUser
+	if p.public {
+		listen = net.Listen
+	}
+	s.listener, err = listen(p.network, p.address)
 	return s, err
 }
 
@@ -69,6 +73,10 @@ func (s *socket) serve(ctx context.Context, h *Host, use func(net.Conn)) {
 	full := sync.OnceFunc(func() { h.Say("connections are refused while %d are open", maxPeers) })
 	for slots := make(chan struct{}, maxPeers); ctx.Err() == nil; {
 		c, err := s.listener.Accept()
+		if errors.Is(err, errRefused) {
+			h.Say("%v", err)
+			continue
+		}
 		if err != nil { // such as a lack of file descriptors
 			_ = wait.Sleep(ctx, firstRetry) // the loop ends with ctx
 			continue

@@ -25,6 +25,8 @@ type place struct {
 	// address is that of a socket, or a path.
 	address string
 	listens bool
+	// public lets in others than the user.
+	public bool
 }
 
 // IsStandard reports whether the place is standard input or output.
@@ -34,10 +36,10 @@ func (p *place) isFile() bool { return p.network == "" && !p.IsStandard() }
 
 func parsePlace(text string, public bool) (p place, err error) {
 	scheme, rest, isURL := strings.Cut(text, "://")
-	p = place{text: text, address: rest, listens: strings.HasPrefix(scheme, "listen") && isURL}
+	p = place{text: text, address: rest, listens: strings.HasPrefix(scheme, "listen") && isURL, public: public}
 	switch {
-	case public && !(isURL && scheme == "listen"):
-		return p, errors.New("public applies only to listen://HOST:PORT")
+	case public && !p.listens:
+		return p, errors.New("public applies only to listen://HOST:PORT and listen-unix://PATH")
 	case text == "" || (isURL && rest == ""):
 		return p, errors.New("expected -, a file, tcp://HOST:PORT or listen://HOST:PORT")
 	case !isURL:

@@ -264,16 +264,26 @@ func (p *player) write(pdu []byte, v *voice) {
 // receive reads until the socket is closed.
 func (p *player) receive() {
 	buffer, v := make([]byte, 1<<16), voice{notify: p.host.Notify}
+	senders := senders{local: p.in.LocalAddr().(*net.UDPAddr).AddrPort()}
 	for {
-		switch n, from, err := p.in.ReadFromUDPAddrPort(buffer); {
-		case err == nil:
-			p.receiver.hear(buffer[:n], from, time.Now())
-		case errors.Is(err, net.ErrClosed):
+		n, from, err := p.in.ReadFromUDPAddrPort(buffer)
+		if errors.Is(err, net.ErrClosed) {
 			return
-		default:
+		}
+		if err != nil {
 			v.sayOnce("failed to receive, retrying: %v", err)
 			time.Sleep(feed.StepWall)
+			continue
 		}
+		now := time.Now()
+		if !p.spec.public {
+			if err := senders.check(from, now); err != nil {
+				v.sayOnce("the sender %v is ignored: %v; to let in every user of this machine, listen on %v,public=yes",
+					from, err, senders.local)
+				continue
+			}
+		}
+		p.receiver.hear(buffer[:n], from, now)
 	}
 }
 

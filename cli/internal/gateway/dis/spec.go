@@ -18,7 +18,9 @@ import (
 // spec describes a gateway.
 type spec struct {
 	// listen is nil if nothing is received, and to if nothing is sent.
-	listen, to        *net.UDPAddr
+	listen, to *net.UDPAddr
+	// public lets in others than the user.
+	public            bool
 	version, exercise uint8
 	site, application uint16
 	frame
@@ -54,11 +56,12 @@ func parseSpec(text string) (*spec, error) {
 	timeout := wallTime(o, "timeout")
 	s.timeout = cmp.Or(timeout, 12*time.Second)
 	s.standingTimeout = cmp.Or(wallTime(o, "standing_timeout"), timeout, 144*time.Second)
-	to, public := o.Text("to"), o.Word("public", "yes", "no") == "yes"
+	to := o.Text("to")
+	s.public = o.Word("public", "yes", "no") == "yes"
 	if err := o.Err(); err != nil {
 		return nil, err
 	}
-	return s, s.setAddresses(listen, to, public)
+	return s, s.setAddresses(listen, to)
 }
 
 // readShared reads the options that mean the same for DIS and for the RPR FOM.
@@ -99,7 +102,7 @@ func readTypes(o *feed.Options, prefix string) map[string]*entityType {
 	return types
 }
 
-func (s *spec) setAddresses(listen, to string, public bool) (err error) {
+func (s *spec) setAddresses(listen, to string) (err error) {
 	if to != "" {
 		if s.to, err = net.ResolveUDPAddr("udp", to); err != nil {
 			return fmt.Errorf("to=%s: %w: expected HOST:PORT", to, err)
@@ -111,7 +114,7 @@ func (s *spec) setAddresses(listen, to string, public bool) (err error) {
 	switch {
 	case listen == "none" && to == "":
 		return errors.New("it would neither receive nor send: add to=HOST:PORT")
-	case listen == "none" && public:
+	case listen == "none" && s.public:
 		return errors.New("public applies only to a listen address")
 	case listen == "none" && s.steers:
 		return errors.New("steer needs an address to listen on")
@@ -119,13 +122,13 @@ func (s *spec) setAddresses(listen, to string, public bool) (err error) {
 		return nil
 	case !strings.Contains(listen, ":") || strings.ContainsAny(listen, "=/"):
 		return errors.New("expected the HOST:PORT to listen on (such as 127.0.0.1:3000) or none as the first item")
-	case strings.HasPrefix(listen, ":") && !public:
+	case strings.HasPrefix(listen, ":") && !s.public:
 		listen = "127.0.0.1" + listen
 	}
 	if s.listen, err = net.ResolveUDPAddr("udp", listen); err != nil {
 		return fmt.Errorf("%w: expected HOST:PORT", err)
 	}
-	if !public && !s.listen.IP.IsLoopback() {
+	if !s.public && !s.listen.IP.IsLoopback() {
 		return fmt.Errorf("%v is not a loopback address, so anyone who can reach it can add entities: add public=yes", s.listen.IP)
 	}
 	return nil

@@ -50,6 +50,7 @@ func splitSpec(spec string) (string, *feed.Options, error) {
 func listen(address string, o *feed.Options, insecure bool) (*port, error) {
 	p := &port{silence: time.Duration(o.Duration("silence", sim.Millisecond))}
 	p.hideRetractions = o.Word("retraction_handles", "yes", "no") == "no"
+	public := o.Word("public", "yes", "no") == "yes"
 	config, err := loadTLS(o.Path("cert"), o.Path("key"), o.Path("ca"))
 	if err = cmp.Or(o.Err(), err); err != nil {
 		return nil, usage.Wrap(err)
@@ -58,8 +59,18 @@ func listen(address string, o *feed.Options, insecure bool) (*port, error) {
 	if address, err = completeAddress(address, p.secure, insecure); err != nil {
 		return nil, usage.Wrap(err)
 	}
-	if p.listener, err = net.Listen("tcp", address); err != nil {
+	at, _ := netip.ParseAddrPort(address) // a name is not loopback
+	asksForCertificates := p.secure && config.ClientCAs != nil
+	open := feed.ListenForUser
+	if public || asksForCertificates || !at.Addr().IsLoopback() {
+		open = net.Listen
+	}
+	p.listener, err = open("tcp", address)
+	if errors.As(err, new(*net.OpError)) {
 		return nil, usage.Errorf("%w: choose another address, or port 0 for a free one", err)
+	}
+	if err != nil {
+		return nil, usage.Wrap(err)
 	}
 	if p.secure {
 		p.listener = tls.NewListener(p.listener, config)

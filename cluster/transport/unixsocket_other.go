@@ -1,9 +1,0 @@
-//go:build !linux
-
-package transport
-
-import "net"
-
-const abstractSockets = false
-
-func peerIsTrusted(net.Conn) bool { return false }
