@@ -23,6 +23,8 @@ type Access struct {
 	// UserToken, unless empty, grants role Admin. It is the token of the user who has started the
 	// server, which that user's clients send by default.
 	UserToken string
+	// Link also grants role Admin, unless it is zero.
+	Link Link
 }
 
 // The HTTP paths other than the RPCs.
@@ -109,8 +111,19 @@ func (a Access) check(r *http.Request, need Role) (caller, *Error) {
 func (a Access) authenticate(r *http.Request) (caller, *Error) {
 	scheme, text, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 	bearer := strings.EqualFold(scheme, "Bearer")
-	if bearer && a.UserToken != "" && subtle.ConstantTimeCompare([]byte(text), []byte(a.UserToken)) == 1 {
+	presents := func(token string) bool {
+		return bearer && token != "" && subtle.ConstantTimeCompare([]byte(text), []byte(token)) == 1
+	}
+	switch {
+	case presents(a.UserToken):
 		return caller{role: Admin, proof: "the user's token"}, nil
+	case presents(a.Link.Shared):
+		return caller{role: Admin, proof: "the printed address"}, nil
+	case presents(a.Link.Own):
+		if err := checkOwnProcess(r); err != nil {
+			return caller{}, err
+		}
+		return caller{role: Admin, proof: "the printed address"}, nil
 	}
 	if t, ok := a.Tokens.find(text); ok && bearer {
 		return caller{role: t.role, name: t.name, proof: fmt.Sprintf("token on line %d", t.line)}, nil
@@ -143,8 +156,8 @@ func (a Access) acceptedCredentials() string {
 	token := "a token: use --token, SIMNODE_TOKEN or the header \"Authorization: Bearer TOKEN\""
 	certificate := "a client certificate: use --ca, --cert and --key"
 	if a.UserToken != "" {
-		token = "the token of the user who has started this server, which is in the address that it printed: " +
-			"pass that whole address to --cluster, or the token in --token, SIMNODE_TOKEN or the header \"Authorization: Bearer TOKEN\""
+		token = "the token of the user who has started this server, or the one in the address that it printed: " +
+			"pass that whole address to --cluster, or a token in --token, SIMNODE_TOKEN or the header \"Authorization: Bearer TOKEN\""
 	}
 	takesToken := a.Tokens != nil || a.UserToken != ""
 	switch {

@@ -13,7 +13,7 @@
 //   - A request is authenticated before its body is read, by a bearer token or a verified client
 //     certificate, also on loopback. Tokens are compared in constant time and never logged.
 //   - A Client without credentials sends the user's token, but only to a server on loopback that
-//     has proved that it knows that token.
+//     has proved that it knows that token. A printed address has a token of a Link instead.
 //   - Resources are bounded: connections, the time to send headers and bodies, the size of a
 //     request before and after decompression, concurrent submissions, and the time that a slow
 //     reader may take.

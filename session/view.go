@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"os"
@@ -30,13 +31,14 @@ const closeWait = time.Second
 type View struct {
 	// Address is the HOST:PORT that clients use.
 	Address string
-	// Token is the token that clients need. On loopback it is the user's own, which that user's
-	// commands send by themselves. Any other address is not encrypted, so it gets a new token.
+	// Token is a token for this view alone. On loopback under Linux it admits only the processes of
+	// this user and of root, so it may be logged. The user's own commands need none there.
 	Token string
 	// Program is the command that the page suggests; the default is "simnode". Set it before a run
 	// is added.
 	Program string
 
+	link   api.Link
 	server *api.Server
 	manual atomic.Pointer[http.Handler]
 	// ready is called when there is a run to show. Only its first call has an effect.
@@ -78,10 +80,15 @@ func openView(address string, ready func(*View), configOf func(*View) api.Config
 		return nil, usage.Errorf("the view cannot listen on %q: %w; specify another HOST:PORT, or port 0 for a free one", address, err)
 	}
 	at := l.Addr().(*net.TCPAddr)
-	v := &View{Address: at.String(), Token: token}
+	v := &View{Address: at.String()}
 	access := api.Access{UserToken: token}
-	if !at.IP.IsLoopback() {
+	if at.IP.IsLoopback() {
+		v.link = api.NewLink()
+		v.Token = v.link.Own
+		access.Link = v.link
+	} else {
 		v.Token = rand.Text()
+		v.link = api.Link{Own: v.Token, Shared: v.Token}
 		if access.Tokens, err = api.ParseTokens([]byte("operate " + v.Token)); err != nil {
 			return nil, cmp.Or(err, l.Close())
 		}
@@ -124,6 +131,12 @@ func listen(address string) (net.Listener, error) {
 
 // URL returns the address of the page, with the token.
 func (v *View) URL() string { return "http://" + v.Address + "/#token=" + v.Token }
+
+// URLFor returns the address of the page for printing to w. If w is a terminal, or a file that
+// URLFor can make private, the address admits whoever it is handed to. Otherwise it is URL.
+func (v *View) URLFor(w io.Writer) string {
+	return "http://" + v.Address + "/#token=" + v.link.TokenFor(w)
+}
 
 // Shows reports whether the view has a run to show. It has none after a run that failed to start.
 func (v *View) Shows() bool { return v.shows.Load() }

@@ -15,7 +15,6 @@ import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/base/paging"
-	"github.com/simnode/simnode/internal/formats/secret"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/team"
 	"github.com/simnode/simnode/internal/run/plan"
@@ -26,7 +25,6 @@ import (
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/usage"
 )
 
 // Config is the configuration of a node. Settings.Config returns a valid one.
@@ -85,13 +83,16 @@ type Config struct {
 	// GossipKey encrypts gossip, and admits the connections of other nodes. If it is nil, a node on
 	// loopback derives a key from the user's token.
 	GossipKey []byte
+	// hasLoneKey is set if no other node can derive GossipKey.
+	hasLoneKey bool
 	// insecure is set if the node may do without TLS and a gossip key.
 	insecure bool
 	// Compress enables compression of messages to other nodes. Nodes may differ in this setting.
 	Compress bool
-	// Tokens holds the API tokens. If it is nil, an API on loopback accepts userToken.
+	// Tokens holds the API tokens. If it is nil, an API on loopback accepts userToken and link.
 	Tokens    *api.Tokens
 	userToken string
+	link      api.Link
 	// Models lists the models that scenarios may name.
 	Models []sim.Model
 	// Log receives the log records, in addition to the buffer that the API serves. It may be nil.
@@ -217,27 +218,6 @@ func (s Settings) Config() (c Config, logFormat string, err error) {
 	}
 	c.warnings = append(c.warnings, r.OpenSecrets("key", "gossip-key-file", "tokens")...)
 	return c, logFormat, r.Err()
-}
-
-// useUserToken keeps the machine's other users from the ports on loopback that have no credentials
-// of their own.
-func (c *Config) useUserToken() error {
-	forAPI := c.Tokens == nil && settings.OnLoopback(c.API)
-	forNodes := c.GossipKey == nil && !c.insecure && settings.OnLoopback(c.Bind)
-	if !forAPI && !forNodes {
-		return nil
-	}
-	token, err := secret.ServerToken()
-	if err != nil {
-		return usage.Wrap(err)
-	}
-	if forAPI {
-		c.userToken = token
-	}
-	if forNodes {
-		c.GossipKey = secret.Derive([]byte(token), "gossip key")
-	}
-	return nil
 }
 
 // checkCertificate refuses a certificate that no other node would accept. A node that can run alone

@@ -46,7 +46,7 @@ func (n *Node) watchCrashes() {
 func (n *Node) startMonitoring(traceFile string) {
 	c := &n.config
 	orders := crash.Orders{
-		Cluster: c.Cluster, Node: c.Name, Protocol: Protocol, Address: n.Address(), API: n.API(),
+		Cluster: c.Cluster, Node: c.Name, Protocol: Protocol, Address: n.Address(), API: n.API(), Tokens: c.link,
 		CA: c.certFiles.ca, Cert: c.certFiles.cert, Key: c.certFiles.key, GossipKey: c.GossipKey,
 		TraceFile: traceFile, TerminationLog: c.Monitor.TerminationLog,
 	}

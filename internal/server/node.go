@@ -273,6 +273,7 @@ func (n *Node) startServing(listener net.Listener) {
 		}
 	})
 	n.log.Info("node started", "node", c.Name, "cluster", c.Cluster, "role", c.Role, "address", n.Address(), "api", n.API(), "version", c.Version)
+	n.explainAccess()
 	if !c.isLocal() {
 		n.log.Info("summaries identify this program by its build", "build", version.Build())
 	}
@@ -340,7 +341,7 @@ func (n *Node) apiConfig() api.Config {
 	c := &n.config
 	out := api.Config{
 		Backend: backend{n}, Cluster: backend{n}, Metrics: n.metrics, Log: n.log,
-		Access: api.Access{Tokens: c.Tokens, Certificates: c.Certs != nil, UserToken: c.userToken},
+		Access: api.Access{Tokens: c.Tokens, Certificates: c.Certs != nil, UserToken: c.userToken, Link: c.link},
 	}
 	if c.Certs != nil {
 		out.TLS = c.Certs.Config()
@@ -468,19 +469,6 @@ func (n *Node) Address() string { return n.cluster.Addr() }
 
 // API returns the address on which the API listens.
 func (n *Node) API() string { return n.apiAt.String() }
-
-// Page returns the address of the node's page with the user's token, or "" if the node has other
-// credentials.
-func (n *Node) Page() string {
-	if n.config.userToken == "" {
-		return ""
-	}
-	scheme := "http"
-	if n.config.Certs != nil {
-		scheme = "https"
-	}
-	return scheme + "://" + n.API() + "/#token=" + n.config.userToken
-}
 
 // StepDown transfers leadership to another node, if this node is the leader.
 func (n *Node) StepDown(ctx context.Context) error { return n.cluster.StepDown(ctx) }

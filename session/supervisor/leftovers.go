@@ -20,8 +20,6 @@ const (
 	// ownerFile is a file in that directory, locked by the process that created it. The system
 	// releases the lock however the process ends.
 	ownerFile = "owner"
-	// tokensFile holds the API token that the nodes accept.
-	tokensFile = "tokens"
 	// nodePrefix is the name prefix of the nodes and of their directories.
 	nodePrefix = "node-"
 	// ownerlessGrace is the age up to which a directory without an owner file is assumed to be

@@ -12,6 +12,9 @@ import (
 type Orders struct {
 	// Join holds the addresses of the other nodes. It is empty for the founder of the cluster.
 	Join []string `json:"join"`
+	// Token is the one that the node's API accepts. It is in no file, because the run's directory may
+	// be on a share that has no private files.
+	Token string `json:"token"`
 	// Spin is set if the node shares its processors with no other node, and the run has no pace.
 	Spin bool `json:"spin"`
 	// Profile is the file for the node's CPU profile, or empty.
@@ -20,7 +23,7 @@ type Orders struct {
 
 // order tells a new process to join the other nodes whose addresses are known.
 func (p *Cluster) order(c *child) {
-	o := Orders{Spin: p.spin}
+	o := Orders{Spin: p.spin, Token: p.token}
 	if p.profile != "" {
 		o.Profile = p.profile + "." + c.name
 	}

@@ -122,13 +122,9 @@ func (p *Cluster) Dir() string { return p.dir }
 
 // Start starts the nodes and waits until they listen. Stop must be called even if it fails.
 func (p *Cluster) Start(ctx context.Context, o Options) error {
-	tokens := filepath.Join(p.dir, tokensFile)
-	if err := os.WriteFile(tokens, []byte("operate "+p.token+"\n"), 0o600); err != nil {
-		return err
-	}
 	var key [32]byte
 	_, _ = rand.Read(key[:]) // never fails
-	p.env = append(os.Environ(), TicketVariable+"="+o.Ticket, limits.SharedBy(o.Nodes),
+	p.env = append(os.Environ(), TicketVariable+"="+o.Ticket, limits.SharedBy(o.Nodes), "SIMNODE_TOKENS=",
 		"SIMNODE_GOSSIP_KEY="+base64.StdEncoding.EncodeToString(key[:]), "SIMNODE_CLUSTER_NAME=run-"+strings.ToLower(rand.Text()))
 	n := o.Nodes
 	p.profile = o.Profile
@@ -136,7 +132,7 @@ func (p *Cluster) Start(ctx context.Context, o Options) error {
 	if !o.Paced {
 		p.letSleep, p.spin = stayAwake(n), n <= limits.Processors()
 	}
-	p.args = []string{"node", "--temporary", "--output", "json", "--tokens", tokens, "--workers", strconv.Itoa(o.Workers),
+	p.args = []string{"node", "--temporary", "--output", "json", "--workers", strconv.Itoa(o.Workers),
 		"--job-nodes", strconv.Itoa(n), "--log-level", "warn"}
 	if o.PagingDir != "" {
 		p.args = append(p.args, "--paging-dir", string(o.PagingDir))

@@ -18,10 +18,10 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/base/wait"
-	"github.com/simnode/simnode/internal/formats/secret"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/internal/server"
 	"github.com/simnode/simnode/internal/server/crash"
@@ -201,6 +201,9 @@ func joinLocalRun(config *server.Config, ticket string) (err error) {
 		return fmt.Errorf("the process that started this node sent no instructions: %w", err)
 	}
 	config.Join, config.Spin = orders.Join, orders.Spin
+	if config.Tokens, err = api.ParseTokens([]byte("operate " + orders.Token)); err != nil {
+		return fmt.Errorf("the process that started this node sent no valid token: %w", err)
+	}
 	if len(config.Join) == 0 {
 		config.Timing = cluster.Loopback()
 		config.Timing.Settle = time.Nanosecond // there is no earlier cluster to hear of
@@ -241,11 +244,10 @@ func (e *Env) printListening(n *server.Node, format string) (err error) {
 		return e.PrintJSON(l)
 	}
 	line := fmt.Sprintf("node %s: cluster traffic on %s, API on %s\n", l.Name, l.Address, l.API)
-	if n.Page() == "" {
-		return e.Printf("%s", line)
+	if page := n.Page(e.stdoutFile); page != "" {
+		line += "overview: " + page + "\n"
 	}
-	secret.Conceal(e.stdoutFile)
-	return e.Printf("%soverview: %s\n", line, n.Page())
+	return e.Printf("%s", line)
 }
 
 // joined is the value of a flag that may be repeated, which adds to its comma-separated list.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -101,12 +102,11 @@ programs appear in the page. FILE need not exist yet. No other file is written, 
 			}
 			v.SetManual(manual)
 		}
-		url := "http://" + v.Address + "/#edit&token=" + v.Token
+		url := strings.Replace(v.URLFor(e.Stderr), "#", "#edit&", 1)
 		if !isLocal(v) {
 			fmt.Fprintln(e.Stderr,
 				"the connection is not encrypted, and anyone with this address can change the file and make it read your other files")
 		}
-		secret.Conceal(e.Stderr)
 		fmt.Fprintf(e.Stderr, "editor: %s\nit stays open until Ctrl-C\n", url)
 		if e.onTerminal() {
 			defer openPrivately(url)()
@@ -129,21 +129,19 @@ func (f *RunFlags) addView(flags *pflag.FlagSet) {
 func (e *Env) openView(address string, say func(string)) (v *session.View, closeView func(), err error) {
 	removePage := func() {}
 	v, err = session.OpenView(address, func(v *session.View) {
-		secret.Conceal(e.Stderr)
-		say("view: " + v.URL())
-		stored, _ := secret.ReadToken() // the view has checked the file
+		url := v.URLFor(e.Stderr)
+		say("view: " + url)
 		switch {
 		case !isLocal(v):
 			say("the connection is not encrypted, and anyone with this address can control the run; for commands, " +
 				"pass the full address to --cluster")
-		case v.Token != stored:
-			say(fmt.Sprintf("your token cannot be stored in your configuration directory, so commands such as %s step "+
-				"need the full address in --cluster", e.Program))
+		case !secret.HasToken():
+			say(fmt.Sprintf("%s, so commands such as %s step need the full address in --cluster", secret.NoToken, e.Program))
 		case v.Address != defaultCluster():
 			say(fmt.Sprintf("commands such as %s step need --cluster %s", e.Program, v.Address))
 		}
 		if e.onTerminal() {
-			removePage = openPrivately(v.URL())
+			removePage = openPrivately(url)
 		}
 	})
 	if err != nil {

@@ -9,7 +9,6 @@ import (
 	"github.com/simnode/simnode/cli/internal/command"
 	"github.com/simnode/simnode/cli/internal/gateway/hla"
 	"github.com/simnode/simnode/internal/base/warning"
-	"github.com/simnode/simnode/internal/formats/secret"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
@@ -24,7 +23,7 @@ func RTI(e *command.Env) *cobra.Command {
 		Short: "Serve HLA 4 federations, without a model",
 		Long: `Acts as the RTI for any number of HLA 4 federations, until Ctrl-C. Federates connect to ADDRESS with the Federate
 Protocol; the default is 127.0.0.1:15164. A non-loopback address needs TLS, with the options cert=FILE and key=FILE,
-or --insecure. To let a scenario take part, use run --hla instead.
+or --insecure. On loopback, other users need public=yes. To let a scenario take part, use run --hla instead.
 
 With --status, the status command shows each federate's time, lookahead and request, and what it is waiting for.
 
@@ -58,8 +57,7 @@ Exit codes: 0 ended by Ctrl-C or SIGTERM, 1 failed, 2 bad usage or unusable addr
 				return fmt.Errorf("--status: %w", err)
 			}
 			defer v.Close()
-			secret.Conceal(e.Stderr)
-			p.Say(fmt.Sprintf("to see the federates: %s status --cluster %s", e.Program, usage.Quote(v.URL())))
+			p.Say(fmt.Sprintf("to see the federates: %s status --cluster %s", e.Program, usage.Quote(v.URLFor(e.Stderr))))
 		}
 		return server.Serve(cmd.Context(), func(text string) { p.Say(summary.OneLine(text)) })
 	})

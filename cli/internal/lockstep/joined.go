@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/simnode/simnode/internal/formats/secret"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/session"
@@ -49,7 +50,12 @@ func (s *server) startSession(c *call) (run, []string, error) {
 		Regions: o.Regions, Workers: o.Workers, Nodes: o.Nodes, Out: o.Out, Data: o.Data, Resume: o.Resume, Pace: o.Pace, Record: o.Record,
 	}
 	if o.View != "" {
-		view, err := session.OpenView(o.View, func(v *session.View) { s.Notify("view: " + v.URL()) })
+		view, err := session.OpenView(o.View, func(v *session.View) {
+			s.Notify("view: " + v.URL())
+			if !secret.HasToken() {
+				s.Notify(secret.NoToken + ", so commands and simnode.join need the full address")
+			}
+		})
 		if err != nil {
 			return nil, nil, err
 		}

@@ -59,14 +59,23 @@ func CheckPrivate(path string) error {
 	return nil
 }
 
-// Conceal is called before a token is printed to w. If w is a file, such as the log of a batch job,
-// it takes all permissions from other users.
-func Conceal(w io.Writer) {
+// Conceal is called before a token is printed to w, and reports whether w is kept from other users.
+// That is true of a terminal, and never of a pipe, which may lead anywhere. From a file, such as the
+// log of a batch job, Conceal takes all permissions of other users.
+func Conceal(w io.Writer) bool {
 	file, ok := w.(*os.File)
 	if !ok {
-		return
+		return false
 	}
-	if info, err := file.Stat(); err == nil && info.Mode().IsRegular() {
-		_ = file.Chmod(info.Mode() &^ othersAny) // the log of a service manager is not ours to change
+	info, err := file.Stat()
+	if err != nil {
+		return false
 	}
+	if !info.Mode().IsRegular() {
+		return info.Mode()&fs.ModeCharDevice != 0
+	}
+	// The log of a service manager is not ours to change, and some file systems ignore the change.
+	_ = file.Chmod(info.Mode() &^ othersAny)
+	info, err = file.Stat()
+	return err == nil && info.Mode()&othersAny == 0
 }

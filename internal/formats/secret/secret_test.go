@@ -82,6 +82,41 @@ func TestWithoutAHomeEachServerHasItsOwnToken(t *testing.T) {
 	}
 }
 
+func TestWithFixedModesEachServerHasItsOwnToken(t *testing.T) {
+	for _, mode := range []os.FileMode{0o777, 0o755, 0o770, 0o644} {
+		newHome(t)
+		first, err := secret.ServerTokenWithMode(mode)
+		files, _ := os.ReadDir(filepath.Dir(secret.TokenFile()))
+		if err != nil || len(first) < 16 || len(files) > 0 || secret.HasToken() {
+			t.Errorf("mode %04o: %q, %v, and the files %v", mode, first, err, files)
+		}
+		const exposed = "0123456789abcdef" // release 1.4 leaves such a file
+		if err := errors.Join(os.WriteFile(secret.TokenFile(), []byte(exposed), 0), os.Chmod(secret.TokenFile(), mode)); err != nil {
+			t.Fatal(err)
+		}
+		if second, err := secret.ServerTokenWithMode(mode); err != nil || second == first || second == exposed {
+			t.Errorf("mode %04o, with a file: %q, %v", mode, second, err)
+		}
+	}
+}
+
+func TestAFileCanBeConcealedAndAPipeCannot(t *testing.T) {
+	file, err := os.Create(filepath.Join(t.TempDir(), "log"))
+	from, pipe, noPipe := os.Pipe()
+	if err := errors.Join(err, noPipe, file.Chmod(0o644)); err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	defer from.Close()
+	defer pipe.Close()
+	if !secret.Conceal(file) || secret.CheckPrivate(file.Name()) != nil {
+		t.Error("the file is not private")
+	}
+	if secret.Conceal(pipe) || secret.Conceal(new(strings.Builder)) || secret.Conceal((*os.File)(nil)) {
+		t.Error("what may lead anywhere counts as private")
+	}
+}
+
 func TestACopyIsNoEasierToReadThanItsSources(t *testing.T) {
 	for name, c := range map[string]struct {
 		file, dir, want os.FileMode

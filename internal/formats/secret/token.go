@@ -45,34 +45,57 @@ func ReadToken() (string, error) {
 	return token, nil
 }
 
-// ServerToken returns the user's token, which it creates if there is none. If no file can hold the
-// token, as in a container without a home, each call returns a new one.
-func ServerToken() (string, error) {
-	token, err := ReadToken()
-	if token != "" || err != nil {
-		return token, err
+// NoToken starts the advice for a user without HasToken.
+const NoToken = "your configuration directory cannot hold a private token"
+
+// HasToken reports whether the user's clients can read the user's token.
+func HasToken() bool {
+	token, _ := ReadToken() // a file that is refused holds none
+	return token != ""
+}
+
+// ServerToken returns the user's token, which it creates if there is none. If no private file can
+// hold the token, as in a container without a home or on a share whose files all have one mode,
+// each call returns a new one.
+func ServerToken() (string, error) { return serverToken(os.CreateTemp) }
+
+// errFixedModes means that a file which was created as private is open to other users.
+var errFixedModes = errors.New("the file system has no private files")
+
+// createTemp is os.CreateTemp, or a stand-in for another file system.
+type createTemp func(dir, pattern string) (*os.File, error)
+
+func serverToken(newFile createTemp) (string, error) {
+	if token, _ := ReadToken(); token != "" {
+		return token, nil
 	}
 	fresh := rand.Text()
-	_ = create(TokenFile(), fresh) // another server may have been faster
-	if token, err = ReadToken(); token != "" || err != nil {
+	if err := create(TokenFile(), fresh, newFile); errors.Is(err, errFixedModes) {
+		return fresh, nil // a file that is there is open too, and deleting it would not help
+	}
+	// Whatever create has returned, another server may have been faster.
+	if token, err := ReadToken(); token != "" || err != nil {
 		return token, err
 	}
 	return fresh, nil
 }
 
 // create writes a file that must not exist. No reader sees the file before it is complete.
-func create(path, token string) error {
+func create(path, token string, newFile createTemp) error {
 	if path == "" {
 		return errors.New("no home directory")
 	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
-	temp, err := os.CreateTemp(filepath.Dir(path), "token-*")
+	temp, err := newFile(filepath.Dir(path), "token-*")
 	if err != nil {
 		return err
 	}
 	defer os.Remove(temp.Name())
+	if _, open := grants(temp.Name(), othersAny); open {
+		return errors.Join(errFixedModes, temp.Close())
+	}
 	_, err = temp.WriteString(token + "\n")
 	if err := errors.Join(err, temp.Sync(), temp.Close()); err != nil {
 		return err

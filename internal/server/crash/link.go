@@ -9,6 +9,7 @@ import (
 	"sync"
 	"syscall"
 
+	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/team"
@@ -31,6 +32,8 @@ const (
 type Earlier struct {
 	// Address and API are where that process has listened.
 	Address, API string
+	// Tokens are those of the address that the first process has printed.
+	Tokens api.Link `json:",omitzero"`
 	// Crash is nil unless a job is to blame for the end of that process.
 	Crash *team.Crash
 	// Exit says how the model has ended the process of a rank or part. The new process must only

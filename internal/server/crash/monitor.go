@@ -102,7 +102,7 @@ func (m *Monitor) follow(c *child) {
 // returns what the next child must know.
 func (m *Monitor) reportEnd(c *child) Earlier {
 	o, peers := c.status.Orders, c.status.Peers
-	earlier := Earlier{Address: o.Address, API: o.API}
+	earlier := Earlier{Address: o.Address, API: o.API, Tokens: o.Tokens}
 	if c.status.Exits {
 		return earlier
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster/certs"
 	"github.com/simnode/simnode/cluster/transport"
 	"github.com/simnode/simnode/internal/base/request"
@@ -32,6 +33,8 @@ type Orders struct {
 	GossipKey     []byte
 	// Address and API are where the node listens.
 	Address, API string
+	// Tokens becomes Earlier.Tokens.
+	Tokens api.Link
 	// TraceFile gets the start of the trace, if there is a crash.
 	TraceFile string
 	// TerminationLog, unless empty, also gets the start of the trace if the node is not restarted.
