@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+
+	"github.com/simnode/simnode/internal/base/oserror"
 )
 
 var (
@@ -80,6 +82,9 @@ type FullError struct {
 	// Need is the amount required, including the reserve, and Free is the amount available.
 	Need, Free uint64
 }
+
+// Is reports whether target is simnode's error for a fault of the machine.
+func (e *FullError) Is(target error) bool { return target == oserror.ErrMachine }
 
 func (e *FullError) Error() string {
 	switch e.What {

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/oserror"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/internal/formats/written"
@@ -105,11 +106,13 @@ func (w *workspace) findClosing(
 	if from, err = p.FindClosing(ctx, d); err != nil || !hasFiles {
 		return from, err
 	}
-	if err := p.CheckOutput(d.Out(), true); err != nil {
+	if err := p.CheckOutput(d.Out(), plan.Reading{IsStored: true}); err != nil {
 		return from, err
 	}
-	w.outLock, err = saved.LockOutput(d.Out())
-	return from, err
+	if w.outLock, err = saved.LockOutput(d.Out()); err != nil {
+		return from, err
+	}
+	return from, saved.CheckClaim(d.Out(), saved.Claimant{Data: w.Data})
 }
 
 func (w *workspace) keepResults(
@@ -175,22 +178,14 @@ func scratchFor(out string, stored *summary.Summary) (string, error) {
 	return scratch, errors.Join(os.RemoveAll(scratch), os.Mkdir(scratch, 0o777))
 }
 
-// moveNewFiles moves the files of a summary into their places, the summary last. It does not
+// moveNewFiles moves the files of a summary into their places, all or none. It does not
 // replace the files that are named in staying.
 func moveNewFiles(from, out string, s *summary.Summary, staying []string) error {
 	names := slices.DeleteFunc(baseNames(s.Outputs), func(name string) bool {
 		_, err := os.Stat(filepath.Join(out, name))
-		return err == nil && slices.Contains(staying, name)
+		return !oserror.IsAbsent(err) && slices.Contains(staying, name)
 	})
-	if err := cmp.Or(written.Check(out, names), written.Guard(out)); err != nil {
-		return err
-	}
-	for _, name := range names {
-		if err := written.Move(from, out, name); err != nil {
-			return err
-		}
-	}
-	return nil
+	return written.Replace(from, out, names)
 }
 
 // removeOldFiles removes the pictures and files that the model no longer writes. After an edit of

@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/run/live"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
@@ -161,6 +162,7 @@ func (r *local) perform(ctx context.Context, w *workspace) (*summary.Summary, er
 	if !unwatch() {
 		grace -= time.Since(<-stopped)
 	}
+	w.hasFailedParticipant = errors.Is(context.Cause(ctx), plan.ErrParticipantFailed)
 	return w.conclude(s, err, grace)
 }
 

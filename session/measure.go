@@ -63,9 +63,8 @@ func (w *workspace) checkProfile() error {
 			return usage.Errorf("--cpuprofile: %w", err)
 		}
 	}
-	f, err := os.OpenFile(w.Profile, os.O_CREATE|os.O_WRONLY, 0o666)
-	if err = cmp.Or(err, f.Close()); err != nil {
-		return usage.Errorf("--cpuprofile: %w", err)
+	if err := written.CheckWritable(w.Profile); err != nil {
+		return usage.Errorf("--cpuprofile %s: %w", w.Profile, err)
 	}
 	return nil
 }

@@ -95,7 +95,7 @@ func (w *workspace) newPlan(ctx context.Context) (_ *plan.Plan, err error) {
 // createRun begins the output of a new run, and its run directory if it has one.
 func (w *workspace) createRun(ctx context.Context, s saved.Settings) error {
 	if w.Data == "" {
-		if err := w.lockOutput(); err != nil {
+		if err := w.lockNewOutput(ctx); err != nil {
 			return err
 		}
 		return w.beginOutput()
@@ -114,7 +114,11 @@ func (w *workspace) createRun(ctx context.Context, s saved.Settings) error {
 
 // beginDir creates the run directory, with the large tables of the plan.
 func (w *workspace) beginDir(ctx context.Context, s saved.Settings, bundle []byte) (err error) {
-	if w.dir, err = saved.Create(w.Data, w.Fresh, w.lockOutput); err != nil {
+	ready := func() error { return w.lockNewOutput(ctx) }
+	if w.dir, err = saved.Create(w.Data, w.Fresh, ready); err != nil {
+		return err
+	}
+	if err := w.claimOutput(); err != nil {
 		return err
 	}
 	w.dir.Disk = w.Disk
@@ -145,7 +149,10 @@ func (w *workspace) restore(ctx context.Context, where, out string) error {
 			return err
 		}
 		d.Settings.Out = out
-		return w.lockOutput()
+		if err := w.lockOutput(true); err != nil {
+			return err
+		}
+		return w.claimOutput()
 	})
 	if err != nil {
 		return err

@@ -2,14 +2,17 @@ package session
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/formats/written"
 	"github.com/simnode/simnode/internal/record"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/session/supervisor"
 	"github.com/simnode/simnode/summary"
@@ -19,8 +22,10 @@ import (
 // This file takes the output directory of a run on this machine from its lock to its new results.
 
 // lockOutput checks that the run can write its output directory, and locks other runs out of it.
-func (w *workspace) lockOutput() (err error) {
-	if err := w.plan.CheckOutput(w.out, w.File == ""); err != nil {
+// takesOver is that of saved.Claimant. It changes no file that was there.
+func (w *workspace) lockOutput(takesOver bool) (err error) {
+	reading := plan.Reading{IsStored: w.File == "", Files: w.Internal.Reads}
+	if err := w.plan.CheckOutput(w.out, reading); err != nil {
 		return err
 	}
 	if err := w.checkProfile(); err != nil {
@@ -33,11 +38,25 @@ func (w *workspace) lockOutput() (err error) {
 		return err
 	}
 	filelock.Warn(w.outLock, w.Notify)
-	if err := saved.ClaimOutput(w.out, w.Data); err != nil {
+	if w.keptBefore, err = written.KeptInputs(w.out); err != nil {
+		return usage.Wrap(err)
+	}
+	return saved.CheckClaim(w.out, saved.Claimant{Data: w.Data, StartsOver: w.Fresh, TakesOver: takesOver})
+}
+
+// lockNewOutput is lockOutput for a run that begins, and makes its last checks.
+func (w *workspace) lockNewOutput(ctx context.Context) error {
+	// The run may have lost its directory before its first checkpoint has reached the archive.
+	takesOver := w.Resume && w.policy.Archive != ""
+	if err := w.lockOutput(takesOver); err != nil {
 		return err
 	}
-	supervisor.RemoveLeftovers(w.out)
-	return nil
+	if w.outLock != nil {
+		if err := written.CheckBegin(w.out); err != nil {
+			return usage.Wrap(err)
+		}
+	}
+	return saved.CheckArchive(ctx, w.policy.Archive)
 }
 
 // lockStoredOutput is lockOutput for a resume, which takes another run's output directory only if
@@ -47,13 +66,25 @@ func (w *workspace) lockStoredOutput() error {
 	if w.Out == "" && owner != "" && w.plan.Level >= record.Summary && saved.HasResults(w.out) {
 		return w.dir.Errorf("%s holds the results of the run in %s: %w", w.out, owner, diagnosis.OtherOut())
 	}
-	return w.lockOutput()
+	return w.lockOutput(!w.dir.Finished() && w.dir.WritesTo(w.out))
+}
+
+// claimOutput makes the locked output directory this run's.
+func (w *workspace) claimOutput() error {
+	if w.outLock == nil {
+		return nil
+	}
+	supervisor.RemoveLeftovers(w.out)
+	return saved.ClaimOutput(w.out, w.Data)
 }
 
 // beginOutput sets w.work.
 func (w *workspace) beginOutput() (err error) {
 	if w.plan.Level < record.Summary {
 		return nil
+	}
+	if err := w.claimOutput(); err != nil {
+		return err
 	}
 	var work string
 	if w.dir == nil {
@@ -63,7 +94,7 @@ func (w *workspace) beginOutput() (err error) {
 	}
 	if err == nil {
 		w.work = work
-		err = w.plan.KeepReplayedTable(w.out, work)
+		err = w.plan.KeepEarlierTable(w.out, work)
 	}
 	return usage.Wrap(err)
 }
@@ -71,7 +102,8 @@ func (w *workspace) beginOutput() (err error) {
 // isAside reports whether the run records beside earlier results.
 func (w *workspace) isAside() bool { return w.work != "" && w.work != w.out }
 
-// finishOutput puts the results of a run that has a summary in the place of the earlier ones.
+// finishOutput puts the results of a run that has a summary in the place of the earlier ones,
+// unless a participant's failure has ended the run.
 func (w *workspace) finishOutput(s *summary.Summary) error {
 	if w.dir != nil { // Once the run counts as finished, a kill cannot make it miss its files.
 		defer watchSlow("the run's final state is being written", "", w.Notify)()
@@ -85,7 +117,10 @@ func (w *workspace) finishOutput(s *summary.Summary) error {
 	if !w.isAside() {
 		return cmp.Or(written.CheckPlaced(w.work, baseNames(s.Outputs)), written.RemoveUnlisted(w.work))
 	}
-	where, err := written.Deliver(w.work, w.out)
+	where, err := w.work, error(nil)
+	if !s.Interrupted || !w.hasFailedParticipant {
+		where, err = written.Deliver(w.work, w.out)
+	}
 	if where == "" || where == w.out {
 		return err
 	}
@@ -108,6 +143,16 @@ func (w *workspace) reportAside() {
 		return
 	}
 	w.Notify(fmt.Sprintf("%s keeps its earlier results; the files of this run are in %s", w.out, w.work))
+}
+
+// reportKeptInputs says where the recorded inputs of earlier runs have gone.
+func (w *workspace) reportKeptInputs() {
+	folders, _ := written.KeptInputs(w.out) // Only the message is lost.
+	for _, folder := range folders {
+		if !slices.Contains(w.keptBefore, folder) {
+			w.Notify("the recorded inputs of an earlier run are kept in " + folder)
+		}
+	}
 }
 
 // renameOutputs makes a summary, and its file, name the directory in which the results have stayed.

@@ -147,6 +147,9 @@ func download(
 		return "", err
 	}
 	defer func() { err = cmp.Or(err, lock.Close()) }()
+	if err := saved.CheckClaim(where, saved.Claimant{}); err != nil {
+		return "", err
+	}
 	arriving, err := written.Scratch(where)
 	if err != nil {
 		return "", err

@@ -36,6 +36,10 @@ type workspace struct {
 	work string
 	// keptIn is work if the results have stayed there, beside earlier ones, and otherwise empty.
 	keptIn string
+	// keptBefore is written.KeptInputs of out when the run has locked it.
+	keptBefore []string
+	// hasFailedParticipant is set if plan.ErrParticipantFailed has stopped the run.
+	hasFailedParticipant bool
 	// paging is nil unless the run pages in this process.
 	paging *paging.File
 	// alarm is nil until the run is being set up.
@@ -123,6 +127,9 @@ func (w *workspace) close() (err error) {
 	}
 	err = w.gate.close()
 	if w.outLock != nil {
+		if w.work != "" {
+			w.reportKeptInputs()
+		}
 		err = cmp.Or(err, w.outLock.Close())
 	}
 	if w.dir != nil {

@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"cmp"
 	"maps"
 	"os"
 	"path/filepath"
@@ -10,12 +11,14 @@ import (
 	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/internal/formats/dataset"
 	"github.com/simnode/simnode/internal/formats/written"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
 )
 
 // CheckOutput returns a usage error if writing the results to out would replace a user's file, or
-// remove the sweep's scenario or one of its input files.
+// remove the sweep's scenario, one of its input files or a file that a stopped run needs.
 func (s *Sweep) CheckOutput(out string) error { return s.checkOutput(out, false) }
 
 // checkOutput also recognizes the input files by their content if the sweep was stored.
@@ -27,7 +30,15 @@ func (s *Sweep) checkOutput(out string, stored bool) error {
 	if s.Baseline != nil {
 		names = append(names, linksMapFile, linksFile)
 	}
-	if err := s.checkInputs(out, stored, append(written.Earlier(out), names...)); err != nil {
+	earlier, err := written.Earlier(out)
+	aside, unread := written.EarlierAside(out)
+	if err := cmp.Or(err, unread); err != nil {
+		return usage.Wrap(err)
+	}
+	if err := s.checkInputs(out, stored, slices.Concat(earlier, aside, names)); err != nil {
+		return err
+	}
+	if err := saved.CheckClaim(out, saved.Claimant{}); err != nil {
 		return err
 	}
 	if err := adoptHalfWritten(out); err != nil {

@@ -72,7 +72,10 @@ func (e *execution) earlierResults(ctx context.Context) (written.Results, error)
 		results, err := resultstore.Read(ctx, e.store.Archive)
 		return results, storeError(err)
 	}
-	return written.ResultsIn(e.dir), written.Guard(e.dir)
+	if err := written.Guard(e.dir); err != nil {
+		return written.Results{}, err
+	}
+	return written.ResultsIn(e.dir)
 }
 
 // resultsMark returns the name of this sweep's and program's .results file, and whether it is among
@@ -89,6 +92,9 @@ func (e *execution) resultsMark(names map[string]int64) (mark string, exists boo
 // putScenario stores the scenario's files. It writes them to a temporary directory first, since
 // several parts may replace them at the same moment.
 func (e *execution) putScenario(ctx context.Context) error {
+	if err := written.KeepInputs(e.dir, nil); err != nil { // They belong with the earlier scenario.
+		return err
+	}
 	dir, err := os.MkdirTemp(e.dir, ".scenario-")
 	if err != nil {
 		return &record.DirError{Dir: e.dir, Err: err}
@@ -214,7 +220,11 @@ func (e *execution) deliver(ctx context.Context, d *Drive, dir string) (string, 
 
 // upload is deliver for an object store. The last of the names is the summary.
 func (e *execution) upload(ctx context.Context, d *Drive, dir string, names []string) (string, error) {
-	to, err := resultstore.Open(ctx, e.Out, written.ResultsIn(dir).Extent, names)
+	results, err := written.ResultsIn(dir)
+	if err != nil {
+		return "", err
+	}
+	to, err := resultstore.Open(ctx, e.Out, results.Extent, names)
 	if err != nil {
 		return "", storeError(err)
 	}

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+
+	"github.com/simnode/simnode/internal/base/oserror"
 )
 
 type refusal struct{ error }
@@ -23,8 +25,9 @@ func Wrap(err error) error {
 	return refusal{err}
 }
 
-// Is reports whether err is or wraps a usage error.
-func Is(err error) bool { return errors.As(err, new(refusal)) }
+// Is reports whether err is or wraps a usage error. An error that comes from a full or failing disk
+// is none, even if it is marked, because the same request can succeed later.
+func Is(err error) bool { return errors.As(err, new(refusal)) && !oserror.IsDiskFault(err) }
 
 // Quote returns a word as it must be typed in a shell, for messages that suggest a command.
 func Quote(word string) string {

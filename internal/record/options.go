@@ -95,6 +95,9 @@ type DirError struct {
 }
 
 func (e *DirError) Error() string {
+	if DiskFull(e.Err) {
+		return fmt.Sprintf("output directory %q is not writable: %v: free some space", e.Dir, e.Err)
+	}
 	return fmt.Sprintf("output directory %q is not writable: %v: choose a writable directory", e.Dir, e.Err)
 }
 

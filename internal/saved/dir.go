@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/filelock"
+	"github.com/simnode/simnode/internal/base/oserror"
 	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/internal/program/compat"
@@ -78,6 +79,12 @@ func HoldsRun(path string) bool { return isFile(filepath.Join(path, settingsFile
 // set, in which case it is removed. ready is called before anything is removed, and an error from
 // it aborts the call.
 func Create(path string, fresh bool, ready func() error) (*Dir, error) {
+	if _, err := os.Lstat(path); errors.Is(err, fs.ErrNotExist) { // A refusal must not leave it behind.
+		if err := ready(); err != nil {
+			return nil, err
+		}
+		ready = func() error { return nil }
+	}
 	if err := os.MkdirAll(path, 0o777); err != nil {
 		return nil, usage.Errorf("%w: %w: choose a writable directory", diagnosis.Flag("--data"), err)
 	}
@@ -235,7 +242,7 @@ func (d *Dir) clear(fresh bool, ready func() error) error {
 	if err != nil {
 		return err
 	}
-	if HoldsRun(d.Path) && !fresh {
+	if _, err := os.Stat(d.file(settingsFile)); !oserror.IsAbsent(err) && !fresh {
 		return d.occupiedError()
 	}
 	if err := ready(); err != nil {
@@ -298,7 +305,7 @@ func (d *Dir) Begin(s Settings, bundle []byte) error {
 func (d *Dir) Bundle() ([]byte, error) {
 	data, err := os.ReadFile(d.file(scenarioFile))
 	if err != nil {
-		return nil, d.damaged("the scenario cannot be read: %v", err)
+		return nil, d.damaged("the scenario cannot be read: %w", err)
 	}
 	if stored.Hash(data) != d.Settings.Bundle {
 		return nil, d.damaged("file %s has been modified: restore it from a backup", scenarioFile)

@@ -148,7 +148,7 @@ func (d *Dir) tidyIn(dir string, s *summary.Summary) error {
 	}
 	for _, name := range names {
 		if err := os.Remove(filepath.Join(dir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return d.Errorf("the run has finished, but a partial file cannot be removed: %v", err)
+			return d.Errorf("the run has finished, but a partial file cannot be removed: %w", err)
 		}
 	}
 	d.keepSpool(dir)

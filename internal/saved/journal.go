@@ -81,7 +81,7 @@ func (d *Dir) storedGate() (*gate.State, error) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, d.damaged("the journal cannot be read: %v", err)
+		return nil, d.damaged("the journal cannot be read: %w", err)
 	}
 	state, err := readJournal(data)
 	if err != nil {

@@ -18,7 +18,7 @@ func (d *Dir) followMove() {
 	if err != nil || !filepath.IsAbs(was) || isSameDir(ownerOf(was), here) {
 		return
 	}
-	for _, out := range possibleOutputs(here, was) {
+	for _, out := range possiblePlaces(here, was) {
 		owner := ownerOf(out)
 		// A resume that has claimed the directory may have ended before it stored the settings.
 		if owner == here || (owner != "" && movedWith(was, owner, here) == out) {
@@ -31,9 +31,9 @@ func (d *Dir) followMove() {
 	}
 }
 
-// possibleOutputs joins each folder that contains the run directory with each end of the earlier
-// path of the output directory.
-func possibleOutputs(here, was string) (paths []string) {
+// possiblePlaces lists where a directory may be that has moved together with the directory here. It
+// joins each folder that contains here with each end of the directory's earlier path.
+func possiblePlaces(here, was string) (paths []string) {
 	names := strings.Split(was, string(filepath.Separator))
 	for folder := here; ; folder = filepath.Dir(folder) {
 		for i := len(names); i > 0; i-- {
@@ -56,7 +56,7 @@ func movedWith(path, from, to string) string {
 
 // ownerOf returns the path of the run directory that has last claimed an output directory, or "".
 func ownerOf(out string) string {
-	owner, _ := os.ReadFile(filepath.Join(out, outputLock)) // a missing file names no owner
+	owner, _ := os.ReadFile(filepath.Join(out, outputLock)) // CheckClaim reports an error.
 	return string(owner)
 }
 

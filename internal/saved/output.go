@@ -3,7 +3,6 @@ package saved
 import (
 	"errors"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 
@@ -48,51 +47,6 @@ func LockOutput(dir string) (io.Closer, error) {
 	return lock, nil
 }
 
-// ClaimOutput records that the locked output directory dir belongs to the run directory data, which
-// may be "". It refuses a directory whose files another run needs in order to resume.
-func ClaimOutput(dir, data string) error {
-	name := filepath.Join(dir, outputLock)
-	owner, err := os.ReadFile(name)
-	if err != nil {
-		return nil // Windows cannot read a locked file, and has no run directories
-	}
-	if data != "" {
-		if data, err = filepath.Abs(data); err != nil {
-			return err
-		}
-	}
-	if len(owner) > 0 {
-		if err := awaitRecorder(written.Work(dir)); err != nil {
-			return err
-		}
-	}
-	if string(owner) == data {
-		return nil
-	}
-	if len(owner) > 0 && needsOutput(string(owner), dir) {
-		return usage.Errorf("%s contains the output of the unfinished run in %s: %w, "+
-			"or resume that run first", dir, owner, diagnosis.OtherOut())
-	}
-	if err := os.WriteFile(name, []byte(data), 0o666); err != nil {
-		return &record.DirError{Dir: dir, Err: err}
-	}
-	return nil
-}
-
-// needsOutput reports whether the run directory data holds an unfinished run whose output is in
-// dir.
-func needsOutput(data, dir string) bool {
-	d, err := Open(data, false)
-	if errors.Is(err, fs.ErrPermission) {
-		return !HasResults(dir) || written.Work(dir) != dir // the run is a colleague's
-	}
-	if err != nil {
-		return false // the run directory was removed or moved
-	}
-	defer d.Close()
-	return !d.Finished() && d.WritesTo(dir)
-}
-
 // HasResults reports whether a run has finished in an output directory.
 func HasResults(dir string) bool { return isFile(filepath.Join(dir, summary.File)) }
 
@@ -101,16 +55,8 @@ func IsResult(name string) bool { return filetype.Result.Has(name) }
 
 // OutputOwner returns the run directory whose output is in dir, or "" if there is none.
 func OutputOwner(dir string) string {
-	owner := ownerOf(dir)
-	if owner == "" {
-		return ""
-	}
-	d, err := Open(owner, false)
-	if err != nil {
-		return "" // the run directory was removed or moved
-	}
-	defer d.Close()
-	if !d.WritesTo(dir) {
+	d := findWriter(dir, ownerOf(dir))
+	if d == nil {
 		return ""
 	}
 	if !HasResults(dir) || (!d.Finished() && written.Work(dir) != dir) {

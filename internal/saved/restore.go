@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/base/oserror"
 	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/scenario"
@@ -118,7 +119,7 @@ func restore(
 		err = d.SaveSettings()
 	}
 	if err != nil {
-		err = errors.Join(usage.Wrap(err), d.discard(missing != nil, noResults == nil))
+		err = errors.Join(usage.Wrap(err), d.discard(oserror.IsAbsent(missing), !oserror.IsAbsent(noResults)))
 	}
 	return m, cmp.Or(err, d.Close())
 }

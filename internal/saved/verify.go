@@ -84,11 +84,11 @@ func (d *Dir) verifyFiles(m *checkpoint.Manifest) error {
 // resumed run that records must be able to replace those. The error satisfies IsDamage.
 func (d *Dir) VerifyOutput() error {
 	err := asrun.Check(d.Out())
-	if table := filepath.Base(asrun.JournalIn(d.Out())); err == nil && written.IsChanged(d.Out(), table) {
-		err = written.Check(d.Out(), []string{table})
+	if err == nil {
+		err = written.CheckUnchanged(d.Out(), filepath.Base(asrun.JournalIn(d.Out())))
 	}
 	if err != nil {
-		return d.damaged("a resume would be refused: %v", err)
+		return d.damaged("a resume would be refused: %w", err)
 	}
 	return nil
 }

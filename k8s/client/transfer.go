@@ -41,6 +41,9 @@ func (c *Client) FetchAfter(ctx context.Context, visit study.Visit, j *Job, dir 
 		return nil, err
 	}
 	defer lock.Close()
+	if err := saved.CheckClaim(dir, saved.Claimant{}); err != nil {
+		return nil, err
+	}
 	if err := saved.ClaimOutput(dir, ""); err != nil {
 		return nil, err
 	}

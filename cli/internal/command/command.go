@@ -23,6 +23,7 @@ import (
 	"github.com/simnode/simnode/cli/internal/lockstep"
 	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/limits"
+	"github.com/simnode/simnode/internal/base/oserror"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/server"
@@ -175,7 +176,11 @@ func (e *Env) exit(err error) int {
 	if err != nil && e.running == nil {
 		return BadUsage
 	}
-	return codeOf(err)
+	code := codeOf(err)
+	if code == Failed && e.life.batch.Load() && oserror.IsDiskFault(err) {
+		return DiskHangs // Another rank or part can take over.
+	}
+	return code
 }
 
 // printError prints a command's error, unless it is nil or has been printed.
@@ -217,14 +222,14 @@ func codeOf(err error) int {
 		return printed.code
 	case errors.As(err, new(*session.StoppedError)):
 		return Stopped
-	case errors.As(err, new(scenario.Problems)):
+	case errors.As(err, new(scenario.Problems)) && !oserror.IsDiskFault(err):
 		return BadUsage
 	case errors.Is(err, session.ErrNotStarted), errors.Is(err, errCancelled):
 		return Interrupted
 	case errors.As(err, new(*session.HungError)), errors.As(err, new(*rank.Error)),
 		errors.Is(err, archive.ErrUnavailable):
 		return DiskHangs
-	case usage.Is(err), errors.As(err, new(*record.DirError)):
+	case usage.Is(err), errors.As(err, new(*record.DirError)) && !oserror.IsDiskFault(err):
 		return BadUsage
 	case errors.As(err, &withCode):
 		return withCode.Code

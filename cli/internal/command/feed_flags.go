@@ -21,6 +21,7 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/session"
@@ -58,6 +59,7 @@ func (l *liveFlags) arguments() (text string) {
 type liveLine struct {
 	// name is the name of the line's participant. label stands before the line's messages.
 	name, label string
+	check       func(feed.Planned) error
 	play        func(context.Context, feed.Host) (fmt.Stringer, error)
 	close       func()
 }
@@ -67,6 +69,22 @@ type LiveLines struct {
 	list []liveLine
 	// takesStdout is set if rows go to standard output.
 	takesStdout bool
+	// reads lists the files that the feeds read.
+	reads []string
+}
+
+// check refuses a run that does not suit a line. It is called before the run touches any file.
+func (l *LiveLines) check(p *session.Plan, mayResume bool) error {
+	if len(l.list) == 0 {
+		return nil
+	}
+	run := feed.Planned{Description: participant.Describe(p.Program), MayResume: mayResume, Reads: p.Reads}
+	for _, line := range l.list {
+		if err := line.check(run); err != nil {
+			return usage.Errorf("%s: %w", line.label, err)
+		}
+	}
+	return nil
 }
 
 func (l *LiveLines) close() {
@@ -92,6 +110,11 @@ func (e *Env) openLive(f *liveFlags) (_ *LiveLines, err error) {
 		return nil, usage.Wrap(err)
 	}
 	l := &LiveLines{takesStdout: slices.ContainsFunc(emits, (*feed.EmitSpec).IsStandard)}
+	for _, spec := range feeds {
+		if path := spec.File(); path != "" {
+			l.reads = append(l.reads, path)
+		}
+	}
 	if e.extras.OpenGateways != nil {
 		err = e.extras.OpenGateways(&f.gateways, l)
 	}
@@ -117,13 +140,14 @@ func OpenLines[C fmt.Stringer, P player[C]](l *LiveLines, flag string, values []
 			return fmt.Errorf("%s: %w", label, err)
 		}
 		play := func(ctx context.Context, h feed.Host) (fmt.Stringer, error) { return p.Play(ctx, h) }
-		l.list = append(l.list, liveLine{fmt.Sprintf("%s.%d", flag, i+1), label, play, p.Close})
+		l.list = append(l.list, liveLine{fmt.Sprintf("%s.%d", flag, i+1), label, p.Check, play, p.Close})
 	}
 	return nil
 }
 
 // player is a feed, an emitter or a gateway whose counts have the type C.
 type player[C any] interface {
+	Check(feed.Planned) error
 	Play(context.Context, feed.Host) (C, error)
 	Close()
 }
@@ -172,13 +196,16 @@ func (e *Env) openLiveFor(f *RunFlags) (*LiveLines, error) {
 		l.close()
 		return nil, err
 	}
-	f.Accept = f.live.gateways.accept
-	if !saved.HoldsRun(f.Data) {
-		// An archive has no journal, so a run that is restored waits for all its participants.
-		f.Accept = func(p *session.Plan) error {
+	f.Internal.Reads = l.reads
+	hasJournal := saved.HoldsRun(f.Data)
+	f.Accept = func(p *session.Plan) error {
+		if !hasJournal { // An archive has none, so a run that is restored waits for all its participants.
 			terms := p.Spec.Participants
-			return cmp.Or(usage.Wrap(checkNoLineMissing(terms, gate.New(terms, 0, nil), f.Participants)), f.live.gateways.accept(p))
+			if err := checkNoLineMissing(terms, gate.New(terms, 0, nil), f.Participants); err != nil {
+				return usage.Wrap(err)
+			}
 		}
+		return cmp.Or(f.live.gateways.accept(p), l.check(p, f.File == "" || f.Resume))
 	}
 	if l.takesStdout {
 		e.Stdout = e.Stderr // for the summary
@@ -227,8 +254,10 @@ func checkNoLineMissing(all []participant.Terms, state *gate.State, named []part
 }
 
 // start lets the feeds and emitters take part in a run on this machine. A line that fails stops
-// the run. wait waits for the run and the lines, and reports the counts of the lines.
-func (l *LiveLines) start(ctx context.Context, run session.Run, f *RunFlags) (wait func() (*summary.Summary, error)) {
+// the run with fail. wait waits for the run and the lines, and reports the counts of the lines.
+func (l *LiveLines) start(
+	ctx context.Context, run session.Run, f *RunFlags, fail context.CancelCauseFunc,
+) (wait func() (*summary.Summary, error)) {
 	if len(l.list) == 0 {
 		return func() (*summary.Summary, error) { return run.Wait(context.WithoutCancel(ctx)) }
 	}
@@ -259,7 +288,7 @@ func (l *LiveLines) start(ctx context.Context, run session.Run, f *RunFlags) (wa
 				h.Notify("ignored, because it had ended before the run was resumed")
 			case !errors.As(err, new(*feed.RunError)) || !isEnding(ctx, run):
 				errs[i] = fmt.Errorf("%s: %w", line.label, err)
-				_ = run.Stop(ctx) // a run on this machine always takes it
+				fail(plan.ErrParticipantFailed)
 			}
 		})
 	}

@@ -149,8 +149,10 @@ func (e *Env) follow(ctx context.Context, f *RunFlags, p *progress, format strin
 	e.refuseIfStrict(&f.Options)
 	f.Internal.Resident = e.life.resident
 	endSetUp := p.whileSettingUp()
-	run := session.Start(ctx, f.Options)
-	awaitEnd := live.start(ctx, run, f)
+	running, fail := context.WithCancelCause(ctx)
+	defer fail(nil)
+	run := session.Start(running, f.Options)
+	awaitEnd := live.start(ctx, run, f, fail)
 	var endAnnouncing func()
 	untilEnd := context.WithoutCancel(ctx)
 	// Follow fails only if its context is done, which untilEnd never is.

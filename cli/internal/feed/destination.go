@@ -3,7 +3,6 @@ package feed
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"net"
 	"os"
@@ -55,7 +54,7 @@ func openFile(path string, f *format, resumed bool) (d *fileDestination, next in
 	var size int64
 	if resumed {
 		if size, next, err = f.scan(file); err != nil {
-			err = fmt.Errorf("cannot append to the file: %w: move it, or specify another file", err)
+			err = cannotAppend(err)
 		}
 	}
 	if err == nil {

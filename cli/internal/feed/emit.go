@@ -8,7 +8,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"github.com/simnode/simnode/internal/base/wait"
@@ -100,15 +99,11 @@ func (w *rowWriter) open(ctx context.Context) (err error) {
 	if w.seat, err = w.host.join(ctx); err != nil {
 		return err
 	}
-	table, err := w.seat.Description.Table(w.spec.table)
-	if err != nil && strings.ContainsAny(w.spec.table, "./:") {
-		return usage.Errorf("%w; specify the table first, as in TABLE=%.70s", err, w.spec.table)
-	} else if err != nil {
+	if w.format, err = w.formatFor(w.seat.Description); err != nil {
 		return usage.Wrap(err)
 	}
-	w.format = newFormat(table, w.spec.csv)
 	resumed := w.seat.Now() > 0
-	if info, missing := os.Stat(w.spec.address); w.spec.isFile() && (missing != nil || info.Mode().IsRegular()) {
+	if w.writesFile() {
 		w.host.State = "" // the file says itself how far it has come
 		w.to, w.next, err = openFile(w.spec.address, w.format, resumed)
 		return usage.Wrap(err)

@@ -4,6 +4,7 @@ package oserror
 
 import (
 	"errors"
+	"io/fs"
 	"runtime"
 	"slices"
 	"syscall"
@@ -31,6 +32,20 @@ const (
 func IsDiskFull(err error) bool {
 	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) ||
 		isOnWindows(err, diskFull, handleDiskFull, quotaExceeded)
+}
+
+// IsDiskFault reports whether err means that a disk is full or failing, or wraps ErrMachine. No
+// other request would have fared better.
+func IsDiskFault(err error) bool {
+	faults := []error{ErrMachine, syscall.EIO, syscall.ESTALE, syscall.ENOTCONN}
+	return slices.ContainsFunc(faults, func(fault error) bool { return errors.Is(err, fault) }) ||
+		isOnWindows(err, badChecksum, deviceError) || IsDiskFull(err) || IsFileTooLarge(err)
+}
+
+// IsAbsent reports whether err proves that there is no file at a path: the file or one of its
+// folders is missing, or another file stands in the place of such a folder.
+func IsAbsent(err error) bool {
+	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
 }
 
 // IsFileTooLarge reports whether err means that a file has reached a limit on its size.

@@ -18,6 +18,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/atomicfile"
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/base/oserror"
 	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/formats/secret"
 	"github.com/simnode/simnode/usage"
@@ -90,7 +91,13 @@ func Check(dir string) error {
 	for _, name := range []string{Scenario, Inputs} {
 		path := filepath.Join(dir, name)
 		info, err := os.Lstat(path)
-		if err != nil || (info.Mode().IsRegular() && (IsSealed(path) || IsInputs(path))) {
+		if oserror.IsAbsent(err) {
+			continue
+		}
+		if err != nil {
+			return usage.Errorf("%w: %w", err, diagnosis.OtherOut())
+		}
+		if info.Mode().IsRegular() && (IsSealed(path) || IsInputs(path)) {
 			continue
 		}
 		return usage.Errorf("%s was edited or is not from a run, and would be replaced: "+

@@ -85,11 +85,16 @@ func Remove(out, name string) error {
 	if err := os.Remove(filepath.Join(out, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
+	RemoveEmptyParents(out, name)
+	return nil
+}
+
+// RemoveEmptyParents removes the empty directories below out on the way to a result file.
+func RemoveEmptyParents(out, name string) {
 	for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
 		info, err := os.Lstat(filepath.Join(out, dir))
 		if err != nil || !info.IsDir() || os.Remove(filepath.Join(out, dir)) != nil {
-			break
+			return
 		}
 	}
-	return nil
 }

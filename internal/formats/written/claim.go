@@ -1,9 +1,14 @@
 package written
 
 import (
+	"crypto/rand"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
+
+	"github.com/simnode/simnode/internal/base/oserror"
+	"github.com/simnode/simnode/usage"
 )
 
 // This file handles what is no result in an output directory, such as the file of --emit. Each such
@@ -18,6 +23,26 @@ type Claim struct {
 func CheckFile(path string) error {
 	_, err := recordOfFile(path)
 	return err
+}
+
+// CheckWritable returns an error unless a regular file can be written at path, or another kind of
+// file is there. It leaves no trace.
+func CheckWritable(path string) error {
+	info, err := os.Stat(path)
+	if err == nil && !info.Mode().IsRegular() && !info.IsDir() {
+		return nil // Opening a pipe would wait for its reader.
+	}
+	flags := os.O_WRONLY
+	if oserror.IsAbsent(err) {
+		path = filepath.Join(filepath.Dir(path), ".probe-"+rand.Text()+partial)
+		flags |= os.O_CREATE | os.O_EXCL
+		defer os.Remove(path)
+	}
+	file, err := os.OpenFile(path, flags, 0o666)
+	if err != nil {
+		return fmt.Errorf("cannot write the file: %w", errors.Unwrap(err))
+	}
+	return file.Close()
 }
 
 // ClaimFile returns a usage error if writing to path would replace a user's file. The file is
@@ -36,7 +61,10 @@ func recordOfFile(path string) (*record, error) {
 		return nil, nil
 	}
 	name := filepath.Base(path)
-	r := readRecord(filepath.Join(filepath.Dir(path), "."+name+Record))
+	r, err := readRecord(filepath.Join(filepath.Dir(path), "."+name+Record))
+	if err != nil {
+		return nil, usage.Wrap(err)
+	}
 	if err := r.checkClaim([]string{name}, errors.New("choose another name")); err != nil {
 		return nil, err
 	}
@@ -45,7 +73,10 @@ func recordOfFile(path string) (*record, error) {
 
 // ClaimFiles is ClaimFile for the files in dir of one kind of output, which names the record.
 func ClaimFiles(dir, kind string, names []string) (Claim, error) {
-	r := readRecord(filepath.Join(dir, "."+kind+Record))
+	r, err := readRecord(filepath.Join(dir, "."+kind+Record))
+	if err != nil {
+		return Claim{}, usage.Wrap(err)
+	}
 	if err := r.checkClaim(names, errors.New("choose another directory")); err != nil {
 		return Claim{}, err
 	}
@@ -59,10 +90,14 @@ func ClaimFiles(dir, kind string, names []string) (Claim, error) {
 func (r *record) checkClaim(names []string, otherwise error) error {
 	for _, name := range names {
 		info, err := os.Lstat(r.pathOf(name))
-		if err != nil || (info.Mode().IsRegular() && info.Size() == 0) {
+		if oserror.IsAbsent(err) || (err == nil && info.Mode().IsRegular() && info.Size() == 0) {
 			continue
 		}
-		if _, isOwn := r.match(name); !isOwn {
+		_, isOwn, err := r.match(name)
+		if err != nil {
+			return usage.Wrap(err)
+		}
+		if !isOwn {
 			return r.refusal(name, otherwise)
 		}
 	}

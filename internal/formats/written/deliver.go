@@ -3,6 +3,7 @@ package written
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,7 +17,7 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// This file exchanges the results in an output directory for new ones.
+// This file decides where new results are made, and whether they take the place of earlier ones.
 
 // Aside is the folder of an output directory for new results that have not taken the place of the
 // earlier ones. It is an output directory itself.
@@ -30,25 +31,46 @@ func Work(out string) string {
 	return out
 }
 
+// CheckBegin returns the error with which Begin would refuse.
+func CheckBegin(out string) error {
+	r, err := readRecord(filepath.Join(out, Record))
+	if err != nil {
+		return err
+	}
+	if err := r.checkName(); err != nil {
+		return err
+	}
+	aside, err := removableAside(out)
+	if err != nil || aside.exists || !hasSummary(out) {
+		return err
+	}
+	return checkFree(aside.dir())
+}
+
 // Begin prepares a locked output directory for a run, and returns the directory to record in. That
 // is the folder Aside if out has results. fill, unless nil, gives that directory its first files.
+// Before it records in out itself, the run must call KeepInputs.
 func Begin(out string, fill func(dir string) error) (work string, err error) {
 	if fill == nil {
 		fill = func(string) error { return nil }
+	}
+	if err := CheckBegin(out); err != nil {
+		return "", err
 	}
 	if err := Guard(out); err != nil {
 		return "", err
 	}
 	aside := filepath.Join(out, Aside)
-	hasResults := func(dir string) bool { return isFile(filepath.Join(dir, summaryFile)) }
-	if hasRecord(aside) && hasResults(aside) && !exists(filepath.Join(out, summaryFile)) {
-		// A kill may have interrupted the delivery. If it fails, the run's own Check says why.
-		_, _ = Deliver(aside, out)
+	if hasRecord(aside) && hasSummary(aside) && !mayExist(filepath.Join(out, summaryFile)) {
+		// A kill may have interrupted the delivery. Results that a user's file keeps out make way.
+		if _, err := Deliver(aside, out); err != nil && !usage.Is(err) {
+			return "", err
+		}
 	}
 	if err := ClearAside(out); err != nil {
 		return "", err
 	}
-	if !hasResults(out) {
+	if !hasSummary(out) {
 		return out, fill(out)
 	}
 	return aside, createAside(out, fill)
@@ -61,15 +83,30 @@ func Scratch(out string) (string, error) {
 	return dir, cmp.Or(os.RemoveAll(dir), os.Mkdir(dir, 0o777))
 }
 
+// checkFree refuses anything in the place of the folder Aside, except an empty folder, which a kill
+// may have left.
+func checkFree(aside string) error {
+	info, err := os.Lstat(aside)
+	if err != nil {
+		return unlessAbsent(err)
+	}
+	if info.IsDir() {
+		if entries, err := os.ReadDir(aside); err != nil || len(entries) == 0 {
+			return err
+		}
+	}
+	return usage.Errorf("%s is needed for the new results until they are complete: "+
+		"rename or remove it, or %w", aside, diagnosis.OtherOut())
+}
+
 // createAside makes the folder appear with its record and its first files, or not at all.
 func createAside(out string, fill func(dir string) error) error {
 	aside := filepath.Join(out, Aside)
-	if entries, err := os.ReadDir(aside); err == nil && len(entries) == 0 {
-		_ = os.Remove(aside) // A kill may have left it.
+	if err := checkFree(aside); err != nil {
+		return err
 	}
-	if exists(aside) {
-		return usage.Errorf("%s is needed for the new results until they are complete: "+
-			"rename or remove it, or %w", aside, diagnosis.OtherOut())
+	if err := unlessAbsent(os.Remove(aside)); err != nil {
+		return err
 	}
 	temporary := filepath.Join(out, "."+Aside+partial)
 	if err := cmp.Or(os.RemoveAll(temporary), os.Mkdir(temporary, 0o777)); err != nil {
@@ -82,34 +119,44 @@ func createAside(out string, fill func(dir string) error) error {
 	return os.Rename(temporary, aside)
 }
 
-// ClearAside removes the folder Aside if simnode has made it. It refuses one with a user's file.
-func ClearAside(out string) error {
+// removableAside returns the record of the folder Aside. It refuses a folder that simnode has made,
+// and that holds a user's file.
+func removableAside(out string) (*record, error) {
 	aside := filepath.Join(out, Aside)
-	r := readRecord(filepath.Join(aside, Record))
-	if !r.exists {
-		return nil
+	r, err := readRecord(filepath.Join(aside, Record))
+	if err != nil || !r.exists {
+		return r, err
 	}
-	var foreign string
-	err := filepath.WalkDir(aside, func(path string, e os.DirEntry, err error) error {
+	return r, filepath.WalkDir(aside, func(path string, e os.DirEntry, err error) error {
 		name := filepath.ToSlash(strings.TrimPrefix(path, aside+string(filepath.Separator)))
-		if err != nil || e.IsDir() || name == Record || strings.HasSuffix(name, partial) || stray.Is(name) {
+		if err != nil || e.IsDir() || isScratch(name) {
 			return err
 		}
-		if name != ".lock" && !r.owns(name) {
-			foreign = name
-			return filepath.SkipAll
+		if isOwn, err := r.owns(name); err != nil || isOwn {
+			return err
 		}
-		return nil
+		return r.refusal(name, diagnosis.OtherOut())
 	})
-	if err != nil {
+}
+
+// isScratch reports whether a file of an output directory is neither a result nor a user's.
+func isScratch(name string) bool {
+	return slices.Contains([]string{Record, recordLock, ".lock"}, name) || stray.Is(name) ||
+		strings.HasSuffix(name, partial) || strings.HasPrefix(name, replacedFolder+"/")
+}
+
+// ClearAside removes the folder Aside if simnode has made it. It refuses one with a user's file.
+func ClearAside(out string) error {
+	r, err := removableAside(out)
+	if err != nil || !r.exists {
 		return err
 	}
-	if foreign != "" {
-		return r.refusal(foreign, diagnosis.OtherOut())
+	if err := r.keepInputs(r.names()...); err != nil {
+		return err
 	}
 	// The folder loses its name first, so that a kill leaves no files without their record.
 	temporary := filepath.Join(out, "."+Aside+partial)
-	if err := cmp.Or(os.RemoveAll(temporary), os.Rename(aside, temporary)); err != nil {
+	if err := cmp.Or(os.RemoveAll(temporary), os.Rename(r.dir(), temporary)); err != nil {
 		return err
 	}
 	return os.RemoveAll(temporary)
@@ -118,7 +165,7 @@ func ClearAside(out string) error {
 // Deliver moves the results in from, a directory on the same disk, to out, removes the earlier ones
 // and returns out. If the new results are less complete than the earlier ones, it changes none of
 // those, and puts the new ones into the folder Aside, which it returns. It does the same, and also
-// returns a usage error, if a user's file is in the way.
+// returns an error, if a file cannot be replaced. That is a usage error if the file is a user's.
 //
 // After a kill, Deliver can be repeated. Several processes may deliver equal results at once.
 func Deliver(from, out string) (where string, err error) {
@@ -128,34 +175,49 @@ func Deliver(from, out string) (where string, err error) {
 	}
 	aside := filepath.Join(out, Aside)
 	isAside := filepath.Clean(from) == aside
-	there := recordOf(out)
-	conflict := there.firstConflict(arriving)
-	if conflict == "" && ResultsIn(from).Extent >= ResultsIn(out).Extent {
-		if err := exchange(arriving, out); err != nil {
-			return "", err
-		}
-		if isAside || !isRecording(aside) {
+	isDelivered, obstacle := takePlace(arriving, out)
+	if isDelivered {
+		if isAside || !mayBeRecording(aside) {
 			_ = ClearAside(out) // The results are complete all the same.
 		}
 		return out, nil
 	}
 	if !isAside {
-		err = putAside(arriving, out)
+		if err := putAside(arriving, out); err != nil {
+			return "", errors.Join(obstacle, err)
+		}
 	}
-	switch {
-	case conflict == "":
-		return aside, err
-	case err != nil:
-		return "", errors.Join(there.refusal(conflict, diagnosis.OtherOut()), err)
+	if obstacle == nil {
+		return aside, nil
 	}
-	return aside, usage.Errorf("%s, so the new results are in %s: take them from there, "+
-		"or rename that file and repeat the command", there.describe(conflict), aside)
+	if taken, ok := errors.AsType[inTheWay](obstacle); ok {
+		return aside, usage.Errorf("%s, so the new results are in %s: take them from there, "+
+			"or rename that file and repeat the command", taken.why, aside)
+	}
+	return aside, fmt.Errorf("the earlier results in %s cannot be replaced: %w; the new ones are in %s: "+
+		"take them from there, or close any program that holds the file and repeat the command",
+		out, obstacle, aside)
 }
 
-// isRecording reports whether dir has the files that an unfinished run needs to resume.
-func isRecording(dir string) bool {
-	entries, _ := os.ReadDir(dir)
-	return slices.ContainsFunc(entries, func(e os.DirEntry) bool { return strings.HasSuffix(e.Name(), partial) })
+// takePlace exchanges the results in out for the arriving ones, unless those are less complete.
+func takePlace(arriving *record, out string) (isDelivered bool, err error) {
+	if err := checkArrival(arriving, out); err != nil {
+		return false, err
+	}
+	later, unread := ResultsIn(arriving.dir())
+	earlier, err := ResultsIn(out)
+	if err = cmp.Or(unread, err); err != nil || later.Extent < earlier.Extent {
+		return false, err
+	}
+	err = exchange(arriving, out)
+	return err == nil, err
+}
+
+// mayBeRecording reports whether dir may have the files that an unfinished run needs to resume.
+func mayBeRecording(dir string) bool {
+	entries, err := os.ReadDir(dir)
+	isPartial := func(e os.DirEntry) bool { return strings.HasSuffix(e.Name(), partial) }
+	return unlessAbsent(err) != nil || slices.ContainsFunc(entries, isPartial)
 }
 
 func putAside(arriving *record, out string) error {
@@ -165,9 +227,8 @@ func putAside(arriving *record, out string) error {
 			return err
 		}
 	}
-	there := recordOf(aside)
-	if conflict := there.firstConflict(arriving); conflict != "" {
-		return there.refusal(conflict, diagnosis.OtherOut())
+	if err := checkArrival(arriving, aside); err != nil {
+		return err
 	}
 	return exchange(arriving, aside)
 }
@@ -175,7 +236,10 @@ func putAside(arriving *record, out string) error {
 // inventory returns a record with one content for each result in a directory. If the directory has
 // a record, that also lists what an interrupted delivery has moved already.
 func inventory(dir string) (*record, error) {
-	r := readRecord(filepath.Join(dir, Record))
+	r, err := readRecord(filepath.Join(dir, Record))
+	if err != nil {
+		return nil, err
+	}
 	names := r.candidates()
 	if !r.exists {
 		entries, err := stray.ReadDirWithout(dir)
@@ -190,15 +254,7 @@ func inventory(dir string) (*record, error) {
 		names = append(names, dataset.Keys(dir)...)
 	}
 	for _, name := range names {
-		info, err := os.Lstat(r.pathOf(name))
-		if err != nil || !info.Mode().IsRegular() {
-			continue
-		}
-		if agentfiles.IsKey(name) {
-			r.files[name] = []content{contentOf(info, agentfiles.HashOf(name))}
-		} else if c, ok := r.match(name); ok && c.size != anySize {
-			r.files[name] = []content{c}
-		} else if err := r.settle(name); err != nil {
+		if err := r.takeStock(name); err != nil {
 			return nil, err
 		}
 	}
@@ -208,65 +264,58 @@ func inventory(dir string) (*record, error) {
 	return r, r.save(false)
 }
 
-// firstConflict returns the name of a user's file that an arriving one would replace, or "".
-func (r *record) firstConflict(arriving *record) string {
-	for _, name := range arriving.names() {
-		if exists(arriving.pathOf(name)) && r.isInTheWay(name) {
-			return name
-		}
+// takeStock is settle, but spares reading a file if it can, and keeps the lines of a missing one.
+func (r *record) takeStock(name string) error {
+	info, err := regularFile(r.pathOf(name))
+	if info == nil {
+		return err
 	}
-	return ""
+	if agentfiles.IsKey(name) {
+		r.files[name] = []content{contentOf(info, agentfiles.HashOf(name))}
+		return nil
+	}
+	c, isOwn, err := r.match(name)
+	if err != nil {
+		return err
+	}
+	if !isOwn || c.size == anySize {
+		return r.settle(name)
+	}
+	r.files[name] = []content{c}
+	return nil
 }
 
-// exchange replaces the own files in out with those that arrive. The summary goes first and comes
-// last, so that it never stands beside the files of other results.
-func exchange(arriving *record, out string) error {
-	if err := Guard(out); err != nil {
+// checkArrival refuses arriving files that would replace a user's in out.
+func checkArrival(arriving *record, out string) error {
+	there, err := recordOf(out)
+	if err != nil {
 		return err
 	}
-	there := recordOf(out)
-	outdated := slices.DeleteFunc(there.candidates(), func(name string) bool { return arriving.files[name] != nil })
-	summary, _ := there.match(summaryFile)
-	if !slices.ContainsFunc(arriving.files[summaryFile], summary.equals) {
-		outdated = slices.Insert(outdated, 0, summaryFile)
-	}
-	for name, contents := range arriving.files {
-		there.add(name, contents[len(contents)-1])
-	}
-	if err := there.save(true); err != nil {
-		return err
-	}
-	if err := there.remove(outdated); err != nil {
-		return err
-	}
-	names := slices.DeleteFunc(arriving.names(), func(name string) bool { return name == summaryFile })
-	for _, name := range append(names, summaryFile) {
-		if !exists(arriving.pathOf(name)) {
+	for _, name := range arriving.names() {
+		if !mayExist(arriving.pathOf(name)) {
 			continue
 		}
-		to, err := dataset.Prepare(out, name)
-		if err != nil {
-			return err
-		}
-		if err := os.Rename(arriving.pathOf(name), to); err != nil {
+		if err := there.checkReplaceable(name); err != nil {
 			return err
 		}
 	}
-	there.files = arriving.files
-	return there.save(false)
+	return nil
 }
 
 // RemoveUnlisted removes the own files that the summary in dir does not list, such as the tables of
 // an earlier run that has failed.
 func RemoveUnlisted(dir string) error {
-	listed := ResultsIn(dir).Names
-	if len(listed) == 0 {
-		return nil
+	results, err := ResultsIn(dir)
+	if err != nil || len(results.Names) == 0 {
+		return err
 	}
-	hasAgents := slices.Contains(listed, agentfiles.Index)
+	hasAgents := slices.Contains(results.Names, agentfiles.Index)
 	isCurrent := func(name string) bool {
-		return slices.Contains(listed, name) || asrun.Is(name) || (hasAgents && agentfiles.IsKey(name))
+		return slices.Contains(results.Names, name) || asrun.Is(name) || (hasAgents && agentfiles.IsKey(name))
 	}
-	r := readRecord(filepath.Join(dir, Record))
+	r, err := readRecord(filepath.Join(dir, Record))
+	if err != nil {
+		return err
+	}
 	return r.remove(slices.DeleteFunc(r.candidates(), isCurrent))
 }

@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -31,14 +30,25 @@ func Place(f File) error {
 	if !hasRecord(f.Dir) {
 		return os.Rename(f.From, to)
 	}
-	if exists(to) && recordOf(f.Dir).isInTheWay(f.Name) {
-		return f.divert()
+	if mayExist(to) {
+		r, err := recordOf(f.Dir)
+		if err == nil {
+			err = r.checkReplaceable(f.Name)
+		}
+		if errors.As(err, new(inTheWay)) {
+			return f.divert(err)
+		}
+		if err != nil {
+			return err
+		}
 	}
 	c, err := f.content()
 	if err != nil {
 		return err
 	}
-	note(f.Dir, f.Name, c, f.Durable)
+	if err := note(f.Dir, f.Name, c, f.Durable); err != nil {
+		return err
+	}
 	return os.Rename(f.From, to)
 }
 
@@ -53,10 +63,11 @@ func (f File) content() (content, error) {
 	return contentOf(info, f.Hash), nil
 }
 
-func (f File) divert() error {
+// divert returns the refusal if the folder Aside has such a file too.
+func (f File) divert(refusal error) error {
 	to := filepath.Join(f.Dir, Aside, f.Name)
-	if exists(to) {
-		return recordOf(f.Dir).refusal(f.Name, diagnosis.OtherOut())
+	if mayExist(to) {
+		return refusal
 	}
 	if err := os.MkdirAll(filepath.Dir(to), 0o777); err != nil {
 		return err
@@ -67,19 +78,39 @@ func (f File) divert() error {
 // CheckPlaced returns a usage error if Place has put one of the named files aside.
 func CheckPlaced(dir string, names []string) error {
 	for _, name := range names {
-		if aside := filepath.Join(dir, Aside, name); exists(aside) && !Owns(dir, name) {
+		aside := filepath.Join(dir, Aside, name)
+		if !mayExist(aside) {
+			continue
+		}
+		r, err := recordOf(dir)
+		if err != nil {
+			return err
+		}
+		isOwn, err := r.owns(name)
+		if err != nil {
+			return err
+		}
+		if !isOwn {
 			return usage.Errorf("%s, and stays: the run's own file is %s, and its other results are in %s",
-				recordOf(dir).describe(name), aside, dir)
+				r.describe(name), aside, dir)
 		}
 	}
 	return nil
 }
 
-// Move is Place for a file of another directory, whose record may spare reading it.
+// Move is Place for a file of another directory, whose record may spare reading it. That directory
+// is about to be removed, so a file that cannot be placed gets its temporary name in dir.
 func Move(from, dir, name string) error {
-	source := readRecord(filepath.Join(from, Record))
-	c, _ := source.match(name)
-	return Place(File{From: source.pathOf(name), Dir: dir, Name: name, Hash: c.hash})
+	file := File{From: filepath.Join(from, name), Dir: dir, Name: name}
+	if source, err := readRecord(filepath.Join(from, Record)); err == nil {
+		c, _, _ := source.match(name) // Without a hash, Place reads the file and meets the error.
+		file.Hash = c.hash
+	}
+	err := Place(file)
+	if err != nil {
+		_ = os.Rename(file.From, filepath.Join(dir, name+partial))
+	}
+	return err
 }
 
 // Write writes a file under a temporary name, to which it sets f.From, and then places it. mode is that of
@@ -126,20 +157,22 @@ func Open(dir, name string) error {
 	if !hasRecord(dir) {
 		return nil
 	}
-	if exists(filepath.Join(dir, name)) {
+	if mayExist(filepath.Join(dir, name)) {
 		if err := Check(dir, []string{name}); err != nil {
 			return err
 		}
 	}
-	note(dir, name, content{size: anySize}, false)
-	return nil
+	return note(dir, name, content{size: anySize}, false)
 }
 
-// Close records what a file holds that was marked with Open.
+// Close records what a file holds that was marked with Open. If that fails, the mark stays, as after
+// a kill.
 func Close(dir, name string) {
 	if !hasRecord(dir) {
 		return
 	}
-	c, _ := measure(filepath.Join(dir, name)) // A missing file gets the zero content.
-	note(dir, name, c, false)
+	c, err := measure(filepath.Join(dir, name))
+	if unlessAbsent(err) == nil { // A missing file gets the zero content.
+		_ = note(dir, name, c, false)
+	}
 }

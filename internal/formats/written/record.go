@@ -1,17 +1,8 @@
-// Package written keeps simnode from replacing or removing a file that it did not write, or that
-// was changed since.
-//
-// An output directory has a record, the file .written, with the size and hash of each file that
-// simnode has put there. A file is simnode's own if it matches a line of the record. The line is
-// added before the file gets its name, so that a kill at any moment leaves no own file unrecorded.
-// The record holds no path, and so stays valid if the directory is copied or moved.
-//
-// While a directory has results, new ones are made elsewhere, and Deliver exchanges them at the end.
-// A name that ends in .partial is a file in the making, which has no line.
 package written
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -23,15 +14,20 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/simnode/simnode/internal/base/atomicfile"
+	"github.com/simnode/simnode/internal/base/filelock"
 )
 
 const (
 	// Record is the name of the record in an output directory.
 	Record = ".written"
+
+	// recordLock is locked to add a line to a record that cannot be appended to.
+	recordLock = Record + ".lock"
 
 	header  = "# The files that simnode may replace: XXH64, bytes, time of a large file, name.\n"
 	partial = ".partial"
@@ -85,24 +81,33 @@ type record struct {
 	path string
 	// exists is false if there is no such file.
 	exists bool
+	// isTorn is set if the last line lacks its end, and would spoil a line that is appended.
+	isTorn bool
 	// files has the contents that simnode has given each name, which is relative to the record's
 	// directory and has slashes.
 	files map[string][]content
 }
 
+func newRecord(path string) *record { return &record{path: path, files: map[string][]content{}} }
+
 // readRecord skips damaged lines. Their files then count as the user's, which loses nothing.
-func readRecord(path string) *record {
-	r := &record{path: path, exists: isFile(path), files: map[string][]content{}}
-	if !r.exists {
-		return r
+func readRecord(path string) (*record, error) {
+	r := newRecord(path)
+	if info, err := regularFile(path); info == nil {
+		return r, err
 	}
-	text, _ := os.ReadFile(path)
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return r, unlessAbsent(err)
+	}
+	r.exists = true
 	for line := range strings.Lines(string(text)) {
 		if name, c, ok := parseLine(line); ok {
 			r.add(name, c)
 		}
+		r.isTorn = !strings.HasSuffix(line, "\n")
 	}
-	return r
+	return r, nil
 }
 
 func parseLine(line string) (name string, c content, ok bool) {
@@ -131,29 +136,32 @@ func (r *record) add(name string, c content) {
 
 func (r *record) names() []string { return slices.Sorted(maps.Keys(r.files)) }
 
-func (r *record) pathOf(name string) string {
-	return filepath.Join(filepath.Dir(r.path), filepath.FromSlash(name))
-}
+func (r *record) dir() string { return filepath.Dir(r.path) }
+
+func (r *record) pathOf(name string) string { return filepath.Join(r.dir(), filepath.FromSlash(name)) }
 
 // match returns the content of a file if the record has it. A link or folder matches nothing.
-func (r *record) match(name string) (content, bool) {
-	info, err := os.Lstat(r.pathOf(name))
-	if err != nil || !info.Mode().IsRegular() {
-		return content{}, false
+func (r *record) match(name string) (_ content, isOwn bool, _ error) {
+	info, err := regularFile(r.pathOf(name))
+	if info == nil {
+		return content{}, false, err
 	}
 	hasSize := false
 	for _, c := range r.files[name] {
 		isUntouched := c.size == info.Size() && c.modified == info.ModTime().UnixNano() && c.modified != 0
 		if c.size == anySize || isUntouched {
-			return c, true
+			return c, true, nil
 		}
 		hasSize = hasSize || c.size == info.Size()
 	}
 	if !hasSize {
-		return content{}, false
+		return content{}, false, nil
 	}
 	now, err := measure(r.pathOf(name))
-	return now, err == nil && slices.ContainsFunc(r.files[name], now.equals)
+	if err != nil {
+		return content{}, false, unlessAbsent(err)
+	}
+	return now, slices.ContainsFunc(r.files[name], now.equals), nil
 }
 
 // save replaces the file. Several processes may do that at once.
@@ -171,31 +179,37 @@ func (r *record) save(durable bool) error {
 	return atomicfile.WriteBytes(r.path, o, text.Bytes())
 }
 
-// note appends a line to the record of dir, if it has one. A failure, as on a full disk, must not
-// cost the file itself, which then merely counts as the user's.
-func note(dir, name string, c content, durable bool) {
-	if !hasRecord(dir) {
-		return
+// note adds a line to the record of dir. Mounted cloud drives cannot append to a file, so there it
+// replaces the record.
+func note(dir, name string, c content, durable bool) error {
+	path := filepath.Join(dir, Record)
+	if appendTo(path, c.line(name), durable) == nil {
+		return nil
 	}
-	file, err := os.OpenFile(filepath.Join(dir, Record), os.O_WRONLY|os.O_APPEND, 0)
+	// The nodes of a run add lines at the same time as their parent.
+	const patience = time.Minute
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	lock := filelock.New(filepath.Join(dir, recordLock))
+	defer lock.Close()
+	if err := lock.Await(ctx); err != nil {
+		return fmt.Errorf("locking %s: %w", path, err)
+	}
+	r, err := readRecord(path)
 	if err != nil {
-		return
+		return err
 	}
-	defer file.Close()
-	if _, err := file.Write(c.line(name)); err == nil && durable {
-		_ = file.Sync()
-	}
+	r.add(name, c)
+	return r.save(durable)
 }
 
-func hasRecord(dir string) bool { return isFile(filepath.Join(dir, Record)) }
-
-// isFile reports whether path is a regular file, and no link.
-func isFile(path string) bool {
-	info, err := os.Lstat(path)
-	return err == nil && info.Mode().IsRegular()
-}
-
-func exists(path string) bool {
-	_, err := os.Lstat(path)
-	return err == nil
+func appendTo(path string, line []byte, durable bool) error {
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0)
+	if err != nil {
+		return err
+	}
+	if _, err = file.Write(line); err == nil && durable {
+		err = file.Sync()
+	}
+	return errors.Join(err, file.Close())
 }

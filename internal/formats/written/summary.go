@@ -36,17 +36,33 @@ type Results struct {
 }
 
 // ResultsIn reads the summary in a directory.
-func ResultsIn(dir string) Results {
+func ResultsIn(dir string) (Results, error) {
 	path := filepath.Join(dir, summaryFile)
-	if !isFile(path) {
-		return Results{}
+	if info, err := regularFile(path); info == nil {
+		return Results{}, err
 	}
 	file, err := os.Open(path)
 	if err != nil {
-		return Results{}
+		return Results{}, unlessAbsent(err)
 	}
 	defer file.Close()
-	return ReadResults(file)
+	summary := &watchedReader{Reader: file}
+	results := ReadResults(summary)
+	return results, summary.err
+}
+
+// watchedReader tells a file that cannot be read from one that is no summary.
+type watchedReader struct {
+	io.Reader
+	err error
+}
+
+func (r *watchedReader) Read(p []byte) (int, error) {
+	n, err := r.Reader.Read(p)
+	if err != nil && err != io.EOF {
+		r.err = err
+	}
+	return n, err
 }
 
 // ReadResults returns the zero Results for anything but a summary. For a sweep it reads only the

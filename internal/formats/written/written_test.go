@@ -2,6 +2,7 @@ package written_test
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -115,9 +116,9 @@ func TestRecordCannotNameAFileOutside(t *testing.T) {
 	want(t, parent, "a.csv", "mine")
 }
 
-// The second table cannot be moved at first, which stands for a kill between two files.
-func TestInterruptedDeliveryIsCompletedByTheNextRun(t *testing.T) {
-	out := t.TempDir()
+// withNewResults returns a directory with the results "old", and its folder with the results "newer".
+func withNewResults(t *testing.T) (out, work string) {
+	out = t.TempDir()
 	deliver(t, results(t, t.TempDir(), "old", "a.csv", "b.csv"), out)
 	work, err := written.Begin(out, nil)
 	check(t, err)
@@ -128,14 +129,33 @@ func TestInterruptedDeliveryIsCompletedByTheNextRun(t *testing.T) {
 	for _, name := range []string{"a.csv", "b.csv", "summary.json"} {
 		check(t, written.Move(made, work, name))
 	}
+	return out, work
+}
+
+func TestFailedDeliveryLeavesBothResultsWhole(t *testing.T) {
+	out, work := withNewResults(t)
 	put(t, out, "b", "in the way")
-	if _, err := written.Deliver(work, out); err == nil {
-		t.Fatal("the delivery was not interrupted")
+	before := filesBelow(t, out)
+	if where, err := written.Deliver(work, out); err == nil || usage.Is(err) || where != work {
+		t.Fatalf("delivered to %s: %v", where, err)
 	}
-	want(t, out, "summary.json", "")
+	if after := filesBelow(t, out); !maps.Equal(after, before) {
+		t.Errorf("the files were %q, and are %q", before, after)
+	}
 	check(t, os.Remove(filepath.Join(out, "b")))
+	deliver(t, work, out)
+}
+
+// The kill comes when the earlier results have left, and the first new table has arrived.
+func TestInterruptedDeliveryIsCompletedByTheNextRun(t *testing.T) {
+	out, work := withNewResults(t)
+	check(t, os.Mkdir(filepath.Join(work, ".replaced"), 0o777))
+	for i, name := range []string{"a.csv", "b.csv", "summary.json"} {
+		check(t, os.Rename(filepath.Join(out, name), filepath.Join(work, ".replaced", fmt.Sprint(i))))
+	}
+	check(t, written.Move(work, out, "a.csv"))
 	check(t, written.Check(out, []string{"a.csv", "b.csv", "summary.json"}))
-	_, err = written.Begin(out, nil)
+	_, err := written.Begin(out, nil)
 	check(t, err)
 	for _, name := range []string{"a.csv", "b.csv", "b/c.csv"} {
 		want(t, out, name, "newer")

@@ -41,35 +41,44 @@ func (p *Plan) replaysTableIn(dir string, scenario *scenario.AsRun) bool {
 	return err == nil && bytes.Equal(data, table)
 }
 
-// KeepReplayedTable copies the table of inputs from the earlier results in out to the directory of
-// the new ones, if the run replays it.
-func (p *Plan) KeepReplayedTable(out, work string) error {
-	if _, err := os.Stat(filepath.Join(out, p.tableName())); err != nil || out == work {
+// KeepEarlierTable prepares the directory work for a run that writes no table of inputs. It keeps
+// a table that an earlier run has left there, or gives work the table in out if the run replays it.
+func (p *Plan) KeepEarlierTable(out, work string) error {
+	if p.writesTable() {
+		return nil
+	}
+	if out == work {
+		return written.KeepInputs(out, nil)
+	}
+	if !written.Owns(out, p.tableName()) {
 		return nil
 	}
 	asRun, err := p.scenarioAsRun()
-	if err != nil || !p.replaysTableIn(out, asRun) || !written.Owns(out, p.tableName()) {
+	if err != nil || !p.replaysTableIn(out, asRun) {
 		return err
 	}
 	return written.Copy(out, work, p.tableName())
 }
 
-// replaceTable writes all inputs in a program's journal to a table, and returns its content. The
-// table is as private as the journal, since it copies what participants have read.
-func replaceTable(path string, p *sim.Program) ([]byte, error) {
+// tableOf returns all inputs in a program's journal as a table.
+func tableOf(p *sim.Program) ([]byte, error) {
 	var table bytes.Buffer
 	err := scenario.WriteInputs(&table, p, p.Journal.All())
-	if err == nil {
-		file := written.File{Dir: filepath.Dir(path), Name: filepath.Base(path), Durable: true}
-		err = written.Write(file, secret.Private, func(f *os.File) error {
-			_, err := f.Write(table.Bytes())
-			return err
-		})
-	}
+	return table.Bytes(), err
+}
+
+// replaceTable writes a table of inputs. It is as private as the journal, since it copies what
+// participants have read.
+func replaceTable(path string, table []byte) error {
+	file := written.File{Dir: filepath.Dir(path), Name: filepath.Base(path), Durable: true}
+	err := written.Write(file, secret.Private, func(f *os.File) error {
+		_, err := f.Write(table)
+		return err
+	})
 	if err != nil {
-		return nil, fmt.Errorf("writing %s: %w", path, err)
+		return fmt.Errorf("writing %s: %w", path, err)
 	}
-	return table.Bytes(), nil
+	return nil
 }
 
 // KeepInputs writes the table of a run that has ended, if it has one, and gives as-run.yaml its own
@@ -78,8 +87,11 @@ func (p *Plan) KeepInputs(dir string) error {
 	if !p.writesTable() {
 		return nil
 	}
-	table, err := replaceTable(filepath.Join(dir, p.tableName()), p.Program)
+	table, err := tableOf(p.Program)
 	if err != nil {
+		return err
+	}
+	if err := replaceTable(filepath.Join(dir, p.tableName()), table); err != nil {
 		return err
 	}
 	asRun, err := p.scenarioAsRun()
@@ -102,18 +114,25 @@ type LiveTable struct {
 	notify  func(string)
 }
 
-// OpenLiveTable replaces the table in the output directory by one with the inputs so far.
+// OpenLiveTable replaces the table in the output directory by one with the inputs so far. It keeps
+// the earlier table if that has any other inputs.
 func (p *Plan) OpenLiveTable(dir string, notify func(string)) (*LiveTable, error) {
 	if !p.writesTable() {
 		return nil, nil
 	}
 	t := &LiveTable{path: filepath.Join(dir, p.tableName()), program: p.Program, notify: notify}
-	return t, t.open()
+	table, err := tableOf(t.program)
+	if err != nil {
+		return nil, err
+	}
+	if err := written.KeepInputs(dir, table); err != nil {
+		return nil, err
+	}
+	return t, t.open(table)
 }
 
-func (t *LiveTable) open() error {
-	table, err := replaceTable(t.path, t.program)
-	if err != nil {
+func (t *LiveTable) open(table []byte) (err error) {
+	if err := replaceTable(t.path, table); err != nil {
 		return err
 	}
 	if err := written.Open(filepath.Dir(t.path), filepath.Base(t.path)); err != nil {
@@ -123,8 +142,14 @@ func (t *LiveTable) open() error {
 	if t.rows, err = scenario.NewInputWriter(&t.pending, t.program); err != nil {
 		return err
 	}
-	t.file, err = os.OpenFile(t.path, os.O_WRONLY|os.O_APPEND, 0)
-	return err
+	if t.file, err = os.OpenFile(t.path, os.O_WRONLY|os.O_APPEND, 0); err != nil {
+		t.fallBehind(err) // Mounted cloud drives cannot append.
+	}
+	return nil
+}
+
+func (t *LiveTable) fallBehind(why error) {
+	t.notify(fmt.Sprintf("%s will not include the latest inputs until the run ends: %v", t.path, why))
 }
 
 // Restart makes the table lose the inputs that the journal has lost.
@@ -133,8 +158,12 @@ func (t *LiveTable) Restart() {
 		return
 	}
 	t.Close()
-	if err := t.open(); err != nil {
-		t.notify(fmt.Sprintf("%s will not include the latest inputs until the run ends: %v", t.path, err))
+	table, err := tableOf(t.program)
+	if err == nil {
+		err = t.open(table)
+	}
+	if err != nil {
+		t.fallBehind(err)
 	}
 }
 
@@ -152,7 +181,7 @@ func (t *LiveTable) Add(inputs []sim.Input) {
 		t.size += int64(t.pending.Len())
 		return
 	}
-	t.notify(fmt.Sprintf("%s will not include the latest inputs until the run ends: %v", t.file.Name(), err))
+	t.fallBehind(err)
 	// A part of a row might be read as another input. Windows cannot truncate a file through a
 	// handle that only appends.
 	t.Close()

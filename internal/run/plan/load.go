@@ -54,7 +54,13 @@ type Internal struct {
 	// JournalLimit, unless 0, is the size in bytes at which the journal of a run in this process is
 	// full. It lets tests reach a roll-over with few inputs.
 	JournalLimit int
+	// Reads is Reading.Files.
+	Reads []string
 }
+
+// ErrParticipantFailed is the cause with which a command cancels a run that cannot go on. Like a run
+// that has failed itself, such a run replaces no earlier results.
+var ErrParticipantFailed = errors.New("a participant has failed")
 
 // Load sets the scenario up with the states that keep names; nil keeps all. A program that lacks
 // any cannot run. Load returns ErrNotStarted as soon as ctx is done.

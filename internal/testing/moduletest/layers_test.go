@@ -17,10 +17,10 @@ const module = "github.com/simnode/simnode/"
 // rooms lists the rooms from the bottom up. A room is a top-level folder, or one directly under
 // internal. It imports only rooms on earlier lines.
 const rooms = `
-fp usage scenarios web
+fp scenarios web
 picture
 internal/base
-textfile
+textfile usage
 internal/formats
 sim
 spatial swarm checkpoint

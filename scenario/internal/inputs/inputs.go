@@ -33,12 +33,12 @@ type Content struct {
 // It also checks their temporary names, and as-run.inputs.zip unless the as-run.yaml that it
 // belongs to is being run, in which case the two are replaced together.
 func (s Set) Check(dir string, names []string) error {
-	if !s.hasPath(filepath.Join(dir, asrun.Scenario)) {
+	if !s.HasPath(filepath.Join(dir, asrun.Scenario)) {
 		names = append(slices.Clone(names), asrun.Inputs)
 	}
 	for _, name := range names {
 		for _, suffix := range []string{"", ".partial"} {
-			if path := filepath.Join(dir, name+suffix); s.hasPath(path) || s.hasContent(path) {
+			if path := filepath.Join(dir, name+suffix); s.HasPath(path) || s.hasContent(path) {
 				return usage.Errorf("%s is the scenario or one of its input files, and the output "+
 					"would replace or remove it: %w", path, diagnosis.OtherOut())
 			}
@@ -47,7 +47,8 @@ func (s Set) Check(dir string, names []string) error {
 	return nil
 }
 
-func (s Set) hasPath(path string) bool {
+// HasPath reports whether the file at path is one of Paths, under any name.
+func (s Set) HasPath(path string) bool {
 	file, err := os.Stat(path)
 	return err == nil && slices.ContainsFunc(s.Paths, func(input string) bool {
 		if zip := filepath.Dir(input); filepath.Base(zip) == asrun.Inputs {

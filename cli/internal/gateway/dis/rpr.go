@@ -89,7 +89,7 @@ type object struct {
 func NewBridge(
 	o *Options, h *feed.Host, d *participant.Description, inlets []*exchange.Inlet, f Federation,
 ) (*Bridge, error) {
-	m, err := newMapping(o.spec, d, inlets)
+	m, err := o.mappingFor(d, inlets)
 	b := &Bridge{
 		Unplaced: o.spec.checkPlace(d), RealTime: h.Pace() > 0,
 		spec: o.spec, host: h, federation: f, names: d.Names,
@@ -99,9 +99,6 @@ func NewBridge(
 	b.now.pace = 1
 	b.receiver.steering = newSteering(o.spec, h)
 	b.sender.isTheirs = func(key int64) bool { return key < d.LeastKey }
-	if b.origin != nil {
-		err = cmp.Or(err, b.Unplaced)
-	}
 	return b, err
 }
 

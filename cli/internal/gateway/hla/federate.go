@@ -61,12 +61,9 @@ func newFederate(ctx context.Context, g *Gateway, h feed.Host) *federate {
 	return f
 }
 
-// enter joins the run, and a new federation at the run's time.
-func (f *federate) enter() (err error) {
-	if f.run, err = f.host.Join(f.ctx); err != nil {
-		return err
-	}
-	f.model = newModel(f.run.Description)
+// createFederation creates the federation of a run, and joins it.
+func (f *federate) createFederation(d *participant.Description) error {
+	f.model = newModel(d)
 	l := f.link
 	own := &fedpb.Module{File: &fedpb.File{Name: f.model.module.Name, Content: f.model.module.XML()}}
 	l.call(&fedpb.CallRequest_Connect{Connect: &fedpb.Connect{}})
@@ -74,9 +71,18 @@ func (f *federate) enter() (err error) {
 		Federation: f.federation, Modules: &fedpb.ModuleSet{Modules: append([]*fedpb.Module{own}, f.modules...)}, TimeType: f.clock.scale().String()}})
 	l.call(&fedpb.CallRequest_JoinFederationExecutionWithName{JoinFederationExecutionWithName: &fedpb.JoinWithName{
 		Name: f.name, Type: "simnode", Federation: f.federation}})
-	if l.err != nil {
-		return usage.Wrap(l.err) // the names and the further modules are the user's
+	return usage.Wrap(l.err) // the names and the further modules are the user's
+}
+
+// enter joins the run, and a new federation at the run's time.
+func (f *federate) enter() (err error) {
+	if f.run, err = f.host.Join(f.ctx); err != nil {
+		return err
 	}
+	if err := f.createFederation(f.run.Description); err != nil {
+		return err
+	}
+	l := f.link
 	l.request(&fedpb.CallRequest_EnableTimeRegulation{EnableTimeRegulation: &fedpb.Timed{Time: f.clock.encode(0)}})
 	l.request(&fedpb.CallRequest_EnableTimeConstrained{EnableTimeConstrained: &fedpb.Empty{}})
 	l.call(&fedpb.CallRequest_EnableAsynchronousDelivery{EnableAsynchronousDelivery: &fedpb.Empty{}})
