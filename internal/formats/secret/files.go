@@ -60,8 +60,8 @@ func CheckPrivate(path string) error {
 }
 
 // Conceal is called before a token is printed to w, and reports whether w is kept from other users.
-// That is true of a terminal, and never of a pipe, which may lead anywhere. From a file, such as the
-// log of a batch job, Conceal takes all permissions of other users.
+// That is true of a terminal, and never of a pipe, which may lead anywhere. From a file, such as
+// the log of a batch job, Conceal takes all permissions of other users.
 func Conceal(w io.Writer) bool {
 	file, ok := w.(*os.File)
 	if !ok {
