@@ -68,6 +68,7 @@ export class Forms {
 
   /** yaml types into a box of several lines, and leaves it. */
   async yaml(label, text) {
+    await this.box(label).press("Control+a"); // CodeMirror draws only the lines that are in view.
     await this.box(label).fill(text);
     await this.box(label).blur();
   }

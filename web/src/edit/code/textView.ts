@@ -103,6 +103,7 @@ export class TextView {
         ...searchKeymap,
         ...lintKeymap,
       ]),
+      EditorView.domEventHandlers({ beforeinput: typeOverSelection }),
       EditorView.updateListener.of((update) => this.updated(update)),
     ];
   }
@@ -113,4 +114,19 @@ export class TextView {
     this.text = state.doc.toString();
     this.owner.typed(this.text);
   }
+}
+
+/**
+ * typeOverSelection does what Chromium would do with an inline style for the colour of the old
+ * text, which the page's Content-Security-Policy reports as a violation.
+ */
+function typeOverSelection({ inputType, data }: InputEvent, view: EditorView): boolean {
+  const { state } = view;
+  const { from, to } = state.selection.main;
+  if (inputType !== "insertText" || !data || from === to) return false;
+  const insert = () =>
+    state.update(state.replaceSelection(data), { userEvent: "input.type", scrollIntoView: true });
+  const handlers = state.facet(EditorView.inputHandler); // such as that for brackets
+  if (!handlers.some((handler) => handler(view, from, to, data, insert))) view.dispatch(insert());
+  return true;
 }
