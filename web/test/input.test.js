@@ -195,7 +195,9 @@ test("while a shape is drawn, keys change only its points", async (t) => {
   for (const tool of ["Polygon", "Box", "Circle", "Route"]) {
     await view.click(tool);
     await click([0, 100]);
-    await press(page, "Control+z", "Control+z", "Control+y", ...keys, "Control+z");
+    await press(page, "Control+z", "Control+z");
+    assert.equal(await saved(), withPlace, tool);
+    await press(page, "Control+y", ...keys);
     assert.equal(await saved(), withPlace, tool);
   }
 

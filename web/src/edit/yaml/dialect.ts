@@ -189,8 +189,6 @@ class Translator {
 
   /** block passes a text that begins with | or >, up to the first line that is indented less. */
   private block(): void {
-    this.at += matchAt(this.text, /[-+|>\d]+/y, this.at).length;
-    if (this.text[this.at] === "#") this.insert(" ");
     let next = this.at;
     do {
       this.at = this.lineEnd(next);
