@@ -55,7 +55,8 @@ func (s *Server) viewRoutes(mux *http.ServeMux) {
 }
 
 func viewMethod(call string) string {
-	if call == view.ControlCall || call == "save" || call == "run" {
+	switch call {
+	case view.ControlCall, "save", "keep", "dismiss", "run":
 		return http.MethodPost
 	}
 	return http.MethodGet

@@ -21,7 +21,7 @@ func TestEveryCallOfTheEditorNeedsRoleOperate(t *testing.T) {
 	}
 	editor := &Editor{Manual: http.NotFoundHandler()}
 	handler := New(Config{Backend: editingBackend{}, Editor: editor, Access: Access{Tokens: tokens}}).Handler()
-	for _, call := range []string{"file", "save", "survey", "forms", "base", "terrain", "coverage", "rename", "run"} {
+	for _, call := range []string{"file", "save", "versions", "version", "keep", "dismiss", "survey", "forms", "base", "terrain", "coverage", "rename", "run"} {
 		for token, want := range map[string]int{"": 401, "wrong": 401, reader: 403, operator: 200} {
 			r := httptest.NewRequest(viewMethod(call), "http://127.0.0.1/edit/"+call, nil)
 			w := httptest.NewRecorder()

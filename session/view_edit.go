@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 
 	"github.com/simnode/simnode/api"
@@ -34,7 +35,7 @@ func OpenEditor(address, file string, models []sim.Model) (*View, error) {
 		return nil, usage.Errorf("%s is a directory: specify a file in it, such as %s", file, filepath.Join(file, "scenario.yaml"))
 	}
 	return openView(address, nil, func(v *View) api.Config {
-		b := editBackend{viewBackend{v: v}, &edit.File{Path: file, Models: models}}
+		b := editBackend{viewBackend{v: v}, edit.Open(file, models)}
 		go b.file.Survey() // overlaps the browser's start; it only reads, so Close need not wait
 		return api.Config{Backend: b, Editor: &api.Editor{Manual: http.HandlerFunc(v.serveManual)}}
 	})
@@ -75,13 +76,36 @@ func (b editBackend) edit(ctx context.Context, c view.Call) (any, error) {
 	}
 	switch c.Name {
 	case "file":
-		return b.file.Follow(ctx, q.Get("known")), nil
+		return b.file.Follow(ctx, q.Get("known"), q.Get("history")), nil
 	case "save":
 		var to struct{ Text, Base *string }
 		if err := json.Unmarshal(c.Body, &to); err != nil || to.Text == nil || to.Base == nil {
 			return nil, errors.New(`save expects JSON such as {"text": "model: platforms", "base": "REVISION"}`)
 		}
 		return b.file.Save(*to.Text, *to.Base)
+	case "versions":
+		return b.file.Versions(), nil
+	case "version":
+		id, err := strconv.Atoi(q.Get("id"))
+		if err != nil {
+			return nil, errors.New("version expects the id of a version, such as version?id=1")
+		}
+		return b.file.Version(id)
+	case "keep":
+		var unsaved struct {
+			Text *string
+			Base int
+		}
+		if err := json.Unmarshal(c.Body, &unsaved); err != nil || unsaved.Text == nil {
+			return nil, errors.New(`keep expects JSON such as {"text": "model: platforms", "base": 1}`)
+		}
+		return b.file.Keep(*unsaved.Text, unsaved.Base), nil
+	case "dismiss":
+		var seen struct{ IDs []int }
+		if err := json.Unmarshal(c.Body, &seen); err != nil {
+			return nil, errors.New(`dismiss expects JSON such as {"ids": [1]}`)
+		}
+		return b.file.Dismiss(seen.IDs), nil
 	case "forms":
 		return b.file.Reference()
 	case "survey":
@@ -96,7 +120,8 @@ func (b editBackend) edit(ctx context.Context, c view.Call) (any, error) {
 	case "run":
 		return b.run()
 	}
-	return nil, api.Errorf(api.NotFound, "the editor has no call %.60q; it has file, save, survey, forms, base, terrain, coverage, rename and run", c.Name)
+	return nil, api.Errorf(api.NotFound, "the editor has no call %.60q; it has file, save, versions, version, keep, dismiss, "+
+		"survey, forms, base, terrain, coverage, rename and run", c.Name)
 }
 
 // run starts the saved file, paused, in place of all earlier jobs.

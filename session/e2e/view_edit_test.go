@@ -65,6 +65,8 @@ func writeFile(t *testing.T, path, content string) {
 
 func openEditor(t *testing.T, path string) *editor {
 	t.Helper()
+	// All editors of a test share one directory for their histories, which goes with the test.
+	t.Setenv("XDG_CONFIG_HOME", filepath.Dir(t.TempDir()))
 	v, err := session.OpenEditor("127.0.0.1:0", path, models.All())
 	check(t, err)
 	t.Cleanup(v.Close)
@@ -229,6 +231,31 @@ func TestEditorFollowsOtherPrograms(t *testing.T) {
 	}
 }
 
+func TestARestartedEditorPointsOutAStaleSave(t *testing.T) {
+	type history struct {
+		Stamp   string
+		Lacking []struct{ ID int }
+	}
+	first := editText(t, "seed: 1\n")
+	first.mustSave("seed: 2\n")
+	writeFile(t, first.path, "seed: 1\nend: 1 h\n")
+	e := openEditor(t, first.path)
+	found := ask[struct{ History history }](e, "GET", "file").History
+	if len(found.Lacking) != 1 {
+		t.Fatalf("%+v", found)
+	}
+	id := found.Lacking[0].ID
+	e.send("POST", "/edit/dismiss", fmt.Sprintf(`{"ids": [%d]}`, id))
+	follow := "file?known=" + e.file().Revision + "&history=" + found.Stamp
+	if now := ask[struct{ History history }](e, "GET", follow).History; len(now.Lacking) != 0 {
+		t.Errorf("after dismissing: %+v", now)
+	}
+	if got := ask[savedFile](e, "GET", fmt.Sprint("version?id=", id)); got.Text != "seed: 2\n" {
+		t.Errorf("the overwritten version is %q", got.Text)
+	}
+	e.holds("seed: 1\nend: 1 h\n")
+}
+
 func TestEditorFollowsAnIncludedFile(t *testing.T) {
 	e := editText(t, "include: lib.yaml\n"+flock)
 	e.survey()
@@ -284,6 +311,12 @@ func TestEditorHasTheGuardsOfTheView(t *testing.T) {
 		{405, "GET", "/edit/run", "", nil},
 		{400, "POST", "/edit/save", `{"text": "a: b"}`, nil},
 		{400, "POST", "/edit/save", "[", nil},
+		{401, "GET", "/edit/version?id=1", "", []string{"Authorization", ""}},
+		{400, "GET", "/edit/version?id=../index", "", nil},
+		{400, "GET", "/edit/version?id=99", "", nil},
+		{405, "GET", "/edit/keep", save, nil},
+		{400, "POST", "/edit/keep", "{}", nil},
+		{400, "POST", "/edit/dismiss", "[", nil},
 		{400, "GET", "/edit/coverage?select=x", "", nil},
 		{404, "POST", "/jobs/job-1/view/save", save, nil},
 		{404, "GET", "/edit/other", "", nil},

@@ -4,11 +4,9 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { test } from "node:test";
-import { stringify } from "yaml";
 import { edit, fetchAsUser, simnode } from "./harness.js";
 import {
   Draft,
-  edited,
   hostile,
   Notices,
   Refusal,
@@ -23,6 +21,8 @@ import {
 class Disk {
   id = "s";
   waiting = [];
+  /** kept has the texts that the page has put into the history. */
+  kept = [];
 
   constructor(text) {
     this.text = text;
@@ -36,6 +36,7 @@ class Disk {
   async send(path, body) {
     await null;
     if (this.fault === "gone") throw new TypeError("fetch failed");
+    if (path.startsWith("edit/keep")) return Response.json(this.kept.push(body.text));
     if (body && body.base !== `r${this.text}`) throw new Refusal(409, "changed");
     if (body) {
       this.announce(body.text);
@@ -49,6 +50,7 @@ class Disk {
       exists: true,
       text: this.text,
       revision: `r${this.text}`,
+      history: { stamp: "s", current: 1, lacking: [] },
     });
   }
 }
@@ -69,7 +71,6 @@ async function open(t, client) {
     draft,
     saver,
     notice: () => notices.all.join(" "),
-    lacks: () => saver.edits.areLacking,
     shows: (text) => until(() => draft.text === text && saver.status === "saved"),
   };
 }
@@ -140,7 +141,7 @@ test("the inverse edit restores quotes, aliases, comments and missing sections",
   }
 });
 
-test("an edit that meets another program's change follows its entry, or is dropped", async (t) => {
+test("an edit that meets another program's change follows its entry, or goes to the history", async (t) => {
   const first = list.replace("platforms:\n", "platforms:\n  - {name: c, at: 2}\n");
   for (const [theirs, want] of [
     [first, moved(first)],
@@ -153,19 +154,19 @@ test("an edit that meets another program's change follows its entry, or is dropp
     [list.replace("platforms", "others")],
     [list.replace("end: 1 h", "end: [")],
   ]) {
-    const { disk, draft, saver, notice } = await mocked(t, list);
+    const { disk, draft, saver } = await mocked(t, list);
     disk.text = theirs;
     draft.apply(moveB);
     await saver.saved();
     assert.deepEqual(
-      [disk.text, draft.text, /dropped/.test(notice()), draft.history.canUndo],
-      [want ?? theirs, want ?? theirs, !want, true],
+      [disk.text, draft.text, disk.kept, draft.history.canUndo],
+      [want ?? theirs, want ?? theirs, want ? [] : [moved(list)], Boolean(want)],
     );
   }
 });
 
-test("a conflict drops only the edit that conflicts, and undo brings that back", async (t) => {
-  const { disk, draft, saver, notice } = await mocked(t, list);
+test("a conflict holds back only the edit that conflicts, which the history gets", async (t) => {
+  const { disk, draft, saver } = await mocked(t, list);
   draft.apply({ set: ["platforms", 0, "at"], to: "7" });
   await saver.saved();
   disk.text = disk.text.replace("at: 2", "at: 3");
@@ -175,14 +176,14 @@ test("a conflict drops only the edit that conflicts, and undo brings that back",
   const mine = draft.text;
   await saver.saved();
   assert.equal(disk.text, theirs.replace("1 h", "2 h"));
-  assert.match(notice(), /dropped/);
+  assert.deepEqual(disk.kept, [mine]);
   draft.undo();
   await saver.saved();
-  assert.equal(disk.text, mine);
+  assert.equal(disk.text, theirs);
 });
 
 test("undo and redo leave another program's changes alone", async (t) => {
-  const { disk, draft, saver, notice, lacks, shows } = await mocked(t, list);
+  const { disk, draft, saver, notice, shows } = await mocked(t, list);
   draft.apply(moveB, { set: ["end"], to: "2 h" });
   await saver.saved();
   const theirs = (text) =>
@@ -192,7 +193,7 @@ test("undo and redo leave another program's changes alone", async (t) => {
   const both = theirs(disk.text);
   disk.announce(both);
   await shows(both);
-  assert.deepEqual([notice(), lacks()], ["", false]);
+  assert.equal(notice(), "");
   draft.undo();
   await shows(theirs(list));
   draft.redo();
@@ -200,168 +201,35 @@ test("undo and redo leave another program's changes alone", async (t) => {
   disk.announce(both.replace("2 h", "3 h"));
   await shows(disk.text);
   draft.undo();
-  await shows(both);
+  assert.deepEqual([draft.text, /skipped/.test(notice())], [disk.text, true]);
 });
 
 test("an edit does not take an equal line of another entry for its own", async (t) => {
   const entry = (name, count) => `  - template: boat\n    count: ${count}\n    name: ${name}\n`;
-  const { disk, draft, saver, notice, shows } = await mocked(
+  const { disk, draft, saver, shows } = await mocked(
     t,
     `platforms:\n${entry("a", 2)}${entry("b", 2)}`,
   );
   disk.text = `platforms:\n${entry("b", 2)}`;
   draft.apply({ set: ["platforms", 0, "count"], to: "7" });
   await saver.saved();
-  assert.match(notice(), /dropped/);
+  assert.equal(disk.kept.length, 1);
   await shows(`platforms:\n${entry("b", 2)}`);
 });
 
-const addC = { append: ["platforms"], value: { name: "c" } };
-const removeB = { remove: ["platforms", 1] };
-const addResults = (text) => `${text}results:\n  a: b\n`;
-const renameB = (text) => text.replace("name: b", "name: z");
-
-/** saving opens a text, and saves each edit. It also returns all texts that the file has had. */
-async function saving(t, text, edits) {
-  const page = await mocked(t, text);
-  const texts = [text];
-  for (const edit of edits) {
-    assert.ok(page.draft.apply(edit));
-    await page.saver.saved();
-    texts.push(page.disk.text);
-  }
-  const write = (theirs) => {
-    page.disk.announce(theirs);
-    return page.shows(theirs);
-  };
-  return { ...page, texts, write };
-}
-
-test("a stale save is noticed, and undo restores the edits beside the other changes", async (t) => {
-  const laterEnd = (text) => text.replace("1 h", "2 h");
-  const moveBack = { ...moveB, to: "2" };
-  for (const [name, edits, stale, change, restored = change] of [
-    ["another line", [moveB, addC], 0, laterEnd],
-    ["the moved entry renamed", [moveB], 0, renameB],
-    ["a section where entries were added", [addC, addC, addC], 0, addResults],
-    ["one of equal entries", [addC, addC, addC], 2, laterEnd],
-    ["only the last edit lost", [addC, moveB], 1, laterEnd],
-    ["an edit that was taken back", [moveB, moveBack], 1, laterEnd],
-    ["a removal", [removeB], 0, addResults],
-    ["the removed entry renamed", [removeB], 0, renameB, (text) => text],
-    ["the neighbour removed", [removeB], 0, (text) => text.replace(/.*name: a.*\n/, ""), (x) => x],
-    ["a removed key", [{ remove: ["platforms", 1, "at"] }], 0, laterEnd],
-    ["a comment", [{ source: [], to: `# why\n${list}` }], 0, laterEnd],
-    ["no YAML", [moveB], 0, (text) => `${text}[`, (text) => text],
-    ["nothing", [moveB], 0, () => "", (text) => text],
+test("undo leaves a stale save as it is", async (t) => {
+  for (const [edit, theirs] of [
+    [{ append: ["platforms"], value: { name: "c" } }, `${list}  - {name: d}\n`],
+    [{ remove: ["platforms", 0] }, list.replace("1 h", "2 h")],
   ]) {
-    const { disk, draft, saver, lacks, texts, write } = await saving(t, list, edits);
-    const theirs = change(texts[stale]);
-    await write(theirs);
-    assert.ok(lacks(), name);
+    const { disk, draft, saver, notice, shows } = await mocked(t, list);
+    draft.apply(edit);
+    await saver.saved();
+    disk.announce(theirs);
+    await shows(theirs);
     draft.undo();
-    await saver.saved();
-    assert.deepEqual([disk.text, lacks()], [restored(texts.at(-1)), false], name);
-    draft.redo();
-    await saver.saved();
-    assert.equal(disk.text, theirs, name);
+    assert.deepEqual([draft.text, /skipped/.test(notice())], [theirs, true]);
   }
-});
-
-test("a save that has all edits raises no alarm, and a stale save after it does", async (t) => {
-  for (const edits of [[moveB], [addC, addC, addC], [removeB]]) {
-    for (const change of [
-      addResults,
-      renameB,
-      (text) => text.replace("a, at: 1", "y, at: 9"),
-      (text) => renameB(text).replace("platforms:\n", "platforms:\n  - {name: new, at: 8}\n"),
-      (text) => text.replaceAll("}\n", "} # checked\n"),
-      (text) => text.replaceAll("\n", "\r\n"),
-      (text) => `${text}[`,
-    ]) {
-      const { lacks, texts, write } = await saving(t, list, edits);
-      const theirs = change(texts.at(-1));
-      if (theirs !== texts.at(-1)) await write(theirs);
-      assert.ok(!lacks(), theirs);
-      await write(list);
-      assert.ok(lacks(), theirs);
-      await write(theirs);
-      assert.ok(!lacks(), `${theirs} has come back`);
-      await write(list);
-      assert.ok(lacks(), theirs);
-    }
-  }
-});
-
-test("random stale saves are all noticed", async (t) => {
-  const seeds = process.env.SIMNODE_SLOW_TESTS ? 10_000 : 200;
-  for (let seed = 1; seed <= seeds; seed++) {
-    let state = seed * 7919;
-    const pick = (items) => {
-      state = (state * 48271) % 2147483647;
-      return items[state % items.length];
-    };
-    const number = () => pick(["1", "2", "3"]);
-    /** Each writer has names and places of its own, so that none repeats an edit of the other. */
-    const randomEdit = (source, own) => {
-      const entry = ["platforms", pick([...source.root.value.platforms.keys()])];
-      const value = { template: "boat", name: `${own}${state % 1000}`, at: [number(), number()] };
-      return pick([
-        { set: [...entry, "name"], to: value.name },
-        { set: [...entry, "at", own === "page" ? 0 : 1], to: number() },
-        { set: [...entry, own], to: number() },
-        { insert: entry, value },
-        { append: ["platforms"], value },
-        own === "page" ? { remove: entry } : { set: ["results", "a"], to: "b" },
-      ]);
-    };
-    const platforms = [..."abcde"].map((name) => ({ template: "boat", name, at: ["1", "1"] }));
-    const flow = platforms.map(({ name }) => `  - {template: boat, name: ${name}, at: [1, 1]}\n`);
-    const text = pick([stringify({ platforms }), `platforms:\n${flow.join("")}`]);
-    const { draft, saver, lacks, write } = await saving(t, text, []);
-    const sources = [];
-    for (let count = pick([1, 2, 4]); count > 0; count--) {
-      sources.push(draft.parsed);
-      draft.apply(randomEdit(draft.parsed, "page"));
-      await saver.saved();
-    }
-    const stale = pick(sources);
-    const ours = draft.text;
-    if (stale.text === ours) continue;
-    const theirs = edited(stale, [randomEdit(stale, "other")]).text;
-    await write(theirs);
-    assert.ok(lacks(), `seed ${seed}:\n${ours}\nwas replaced by\n${theirs}`);
-    draft.undo();
-    await saver.saved();
-    assert.ok(!lacks(), `seed ${seed}`);
-    saver.close();
-  }
-});
-
-test("edits are remembered when the page is closed, for their file alone", async (t) => {
-  const items = new Map();
-  const storage = {
-    getItem: (key) => items.get(key),
-    setItem: (key, text) => items.set(key, text),
-    removeItem: (key) => items.delete(key),
-  };
-  Object.defineProperty(globalThis, "localStorage", { value: storage, configurable: true });
-  t.after(() => delete globalThis.localStorage);
-  const disk = new Disk(list);
-  for (const edit of [moveB, addC]) {
-    const page = await open(t, disk);
-    page.draft.apply(edit);
-    await page.saver.saved();
-    page.saver.close();
-  }
-  const ours = disk.text;
-  disk.text = list.replace("1 h", "2 h");
-  const other = await open(t, Object.assign(new Disk(disk.text), { id: "other" }));
-  assert.ok(!other.lacks());
-  const reopened = await open(t, disk);
-  assert.ok(reopened.lacks());
-  reopened.draft.undo();
-  await reopened.shows(ours.replace("1 h", "2 h"));
 });
 
 test("a failed save is shown and tried again, and a lost answer makes no edit twice", async (t) => {

@@ -383,52 +383,6 @@ test("the selection and a typed value withstand another program's changes", asyn
   assert.deepEqual(view.lines("end:"), ["end: 5 h"]);
 });
 
-const lacking = "The file lacks edits that you made here";
-
-test("a stale save that renames the dragged platform is told, and undo keeps both", async (t) => {
-  const view = await open(t, plane);
-  await view.drag([100, -100], [200, -100]);
-  const ours = view.file.read();
-  writeFileSync(view.file.path, plane.replace("Bo", "Bob"));
-  await view.alerts(lacking);
-  await view.page.getByRole("status", { name: "Saving" }).getByText("overwritten").waitFor();
-  await photograph(view.page, "editor-lacking", ".editor");
-  await view.click("Undo");
-  await view.settled();
-  assert.equal(view.file.read(), ours.replace("Bo", "Bob"));
-  assert.equal(await view.page.getByText(lacking).count(), 0);
-});
-
-test("edits that a stale save costs stay on offer after other writers, edits and reloads", async (t) => {
-  const view = await open(t, plane);
-  await view.click("Platform");
-  await view.point([-200, -200], [-150, -200], [-100, -200]);
-  await view.press("Escape");
-  const placed = view.lines("name: boat");
-  assert.equal(placed.length, 3);
-  writeFileSync(view.file.path, view.file.read().replace("Ada", "Eve"));
-  await view.tells([0, 0], "Eve");
-  assert.equal(await view.page.getByText(lacking).count(), 0);
-
-  const results = "results:\n  boats: platforms.boat\n";
-  writeFileSync(view.file.path, plane + results);
-  await view.tells([0, 0], "Ada");
-  await view.alerts(lacking);
-  await view.drag([-100, 0], [-100, 50]);
-  await view.page.reload();
-  await view.settled();
-  await view.click("Restore my edits");
-  await view.settled();
-  const entries = placed.map((line) => `  ${line}\n`).join("");
-  assert.equal(view.file.read(), plane.replace(" 0 km]}", " -5 km]}") + entries + results);
-
-  writeFileSync(view.file.path, plane);
-  await view.click("Keep the file as it is");
-  await view.page.reload();
-  await view.settled();
-  assert.deepEqual([view.file.read(), await view.page.getByText(lacking).count()], [plane, 0]);
-});
-
 test("a tab leaves alone another file that its address comes to serve", async (t) => {
   const view = await open(t, plane);
   await view.drag([100, -100], [200, -100]);

@@ -1,6 +1,6 @@
-// Package edit answers the editor's calls: it manages a scenario file, surveys the file, and
-// renames things that the file declares. All of the package's knowledge of the scenario language
-// comes from scenario.Analyse.
+// Package edit answers the editor's calls: it manages a scenario file and its history, surveys the
+// file, and renames things that the file declares. All of the package's knowledge of the scenario
+// language comes from scenario.Analyse.
 package edit
 
 import (
@@ -24,6 +24,7 @@ import (
 	"github.com/simnode/simnode/internal/base/atomicfile"
 	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/session/internal/edit/history"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
 )
@@ -42,9 +43,16 @@ const (
 type File struct {
 	Path   string
 	Models []sim.Model
-	// writing guards the file. settingUp admits one setup at a time.
-	writing, settingUp sync.Mutex
-	latest             atomic.Pointer[surveyed]
+	// history also guards the file, which is replaced only within History.Use.
+	history *history.History
+	// settingUp admits one setup at a time.
+	settingUp sync.Mutex
+	latest    atomic.Pointer[surveyed]
+}
+
+// Open returns the scenario file at a path. It writes nothing.
+func Open(path string, models []sim.Model) *File {
+	return &File{Path: path, Models: models, history: history.Of(path)}
 }
 
 // id returns SavedFile.ID. The host is a part of it, since a tunnel can lead to any machine.
@@ -87,9 +95,16 @@ func decode(data []byte) (string, error) {
 	return strings.TrimRight(strings.TrimLeft(string(text), byteOrderMark), "\x1a"), err
 }
 
-// current reads the file. isMarked is set if it is UTF-8 with a byte order mark. The caller holds
-// f.writing.
-func (f *File) current() (_ SavedFile, isMarked bool) {
+// look returns the file as it is now.
+func (f *File) look() (saved SavedFile) {
+	state := f.history.Use(func(log *history.Log) { saved, _ = f.current(log) })
+	saved.History = summarised(state)
+	return saved
+}
+
+// current reads the file, and notes its text in the log. isMarked is set if the file is UTF-8 with
+// a byte order mark.
+func (f *File) current(log *history.Log) (_ SavedFile, isMarked bool) {
 	data, revision, readErr := f.read()
 	text, decodeErr := decode(data)
 	saved := SavedFile{
@@ -102,13 +117,15 @@ func (f *File) current() (_ SavedFile, isMarked bool) {
 	}
 	if err := cmp.Or(readErr, decodeErr); err != nil && saved.Exists {
 		saved.Unreadable = err.Error()
+	} else {
+		log.Saw(text)
 	}
 	return saved, bytes.HasPrefix(data, []byte(byteOrderMark))
 }
 
-// Follow waits until the file's revision differs from known, or until a file that the scenario
-// names changes.
-func (f *File) Follow(ctx context.Context, known string) SavedFile {
+// Follow waits until the file's revision differs from known, the history's stamp from a stamp that
+// is not empty, or until a file that the scenario names changes.
+func (f *File) Follow(ctx context.Context, known, stamp string) SavedFile {
 	ctx, cancel := context.WithTimeout(ctx, pollFor)
 	defer cancel()
 	inputs := f.inputs()
@@ -116,23 +133,25 @@ func (f *File) Follow(ctx context.Context, known string) SavedFile {
 	for range wait.Poll(ctx, pollEvery) {
 		data, revision, _ := f.read()
 		settled := revision == last && (len(data) > 0 || time.Since(since) > savingTakes)
-		if known == "" || (settled && (revision != known || f.inputs() != inputs)) {
+		hasNewHistory := stamp != "" && stamp != f.history.Stamp()
+		if known == "" || (settled && (revision != known || hasNewHistory || f.inputs() != inputs)) {
 			break
 		} else if revision != last { // whoever writes may not have finished
 			last, since = revision, time.Now()
 		}
 	}
-	f.writing.Lock()
-	defer f.writing.Unlock()
-	saved, _ := f.current()
-	return saved
+	return f.look()
 }
 
 // Save replaces the file's text, if the file still has the revision base. It writes UTF-8.
-func (f *File) Save(text, base string) (SavedFile, error) {
-	f.writing.Lock()
-	defer f.writing.Unlock()
-	saved, isMarked := f.current()
+func (f *File) Save(text, base string) (saved SavedFile, err error) {
+	state := f.history.Use(func(log *history.Log) { saved, err = f.save(log, text, base) })
+	saved.History = summarised(state)
+	return saved, err
+}
+
+func (f *File) save(log *history.Log, text, base string) (SavedFile, error) {
+	saved, isMarked := f.current(log)
 	if saved.Revision != base {
 		return SavedFile{}, f.conflict()
 	}
@@ -150,6 +169,7 @@ func (f *File) Save(text, base string) (SavedFile, error) {
 	if err := f.replace(data, base); err != nil {
 		return SavedFile{}, err
 	}
+	log.Wrote(text)
 	saved.Exists = true
 	saved.Text = text
 	saved.Revision = stored.Hash(data)

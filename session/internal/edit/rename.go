@@ -17,9 +17,7 @@ func (f *File) Rename(path, from, to string) (Renamed, error) {
 	if err != nil {
 		return Renamed{}, err
 	}
-	f.writing.Lock()
-	saved, _ := f.current()
-	f.writing.Unlock()
+	saved := f.look()
 
 	f.settingUp.Lock()
 	defer f.settingUp.Unlock()

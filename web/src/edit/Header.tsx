@@ -9,6 +9,7 @@ export function Header({ pointer }: { pointer: Pointer }): JSX.Element {
   const { editor } = pointer.scene;
   const { page, problems, draft, saver } = editor;
   const { blank } = draft.parsed;
+  const history = saver.file?.history;
   return (
     <header>
       <img src="assets/icon.svg" alt="" width={18} height={18} />
@@ -21,6 +22,13 @@ export function Header({ pointer }: { pointer: Pointer }): JSX.Element {
         onClick={() => document.getElementById("tab-problems")?.click()}
       >
         {problems.length} problem{problems.length > 1 && "s"}
+      </button>
+      <button
+        type="button"
+        disabled={!history?.current}
+        onClick={() => editor.compare(history?.lacking[0]?.id ?? history?.current)}
+      >
+        Versions
       </button>
       <IconButton
         icon="undo"
@@ -61,7 +69,7 @@ export function Header({ pointer }: { pointer: Pointer }): JSX.Element {
 
 function SavingStatus({ editor }: { editor: Editor }): JSX.Element {
   const field = editor.forms?.unsaved;
-  const status = field?.refused || editor.saver.edits.areLacking ? "failed" : editor.saver.status;
+  const status = field?.refused || editor.lost.length ? "failed" : editor.saver.status;
   return (
     <span class={`grow saving ${status}`} role="status" aria-label="Saving">
       {statusText(editor)}
@@ -70,14 +78,28 @@ function SavingStatus({ editor }: { editor: Editor }): JSX.Element {
           Discard
         </button>
       )}
+      {!field && !editor.lost.length && <HistoryNote editor={editor} />}
     </span>
   );
 }
 
-function statusText({ forms, saver }: Editor): string {
+/** HistoryNote tells quietly of what is most likely fine, such as a deliberate change of an edit. */
+function HistoryNote({ editor }: { editor: Editor }): JSX.Element | null {
+  const { lacking = [], problem, current } = editor.saver.file?.history ?? {};
+  if (!lacking.length && !problem) return null;
+  return (
+    <button type="button" class="link" onClick={() => editor.compare(lacking[0]?.id ?? current)}>
+      {lacking.length
+        ? "Another program changed your last edit. Compare"
+        : "Versions are not stored"}
+    </button>
+  );
+}
+
+function statusText({ forms, saver, lost }: Editor): string {
   const field = forms?.unsaved;
   if (field) return field.refused ? `Not saved: ${field.label}` : `Not saved yet: ${field.label}`;
-  if (saver.status === "saved" && saver.edits.areLacking) return "Edits were overwritten";
+  if (saver.status === "saved" && lost.length) return "Edits were overwritten";
   const texts: Record<Status, string> = {
     loading: "Loading…",
     saving: "Saving…",

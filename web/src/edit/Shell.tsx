@@ -11,6 +11,7 @@ import { MapPane } from "./map/MapPane";
 import { Pointer } from "./map/pointer";
 import { Start } from "./Start";
 import { onKey, shortcuts } from "./shortcuts";
+import { Versions } from "./versions/Versions";
 
 /** editorOf returns the editor of a page. Its state lasts while the page shows a run instead. */
 export function editorOf(page: Page): ComponentType {
@@ -43,6 +44,7 @@ function Shell({ pointer }: { pointer: Pointer }): JSX.Element {
           {forms}
         </main>
       )}
+      {editor.compared !== undefined && <Versions editor={editor} />}
       {editor.page.helping && <EditorHelp page={editor.page} />}
     </div>
   );

@@ -24,6 +24,7 @@ export function Start({ editor }: { editor: Editor }): JSX.Element {
     return (
       <main class="waiting">
         <p role="status">{file?.unreadable ?? notice}</p>
+        <LackingEdits editor={editor} />
       </main>
     );
   }

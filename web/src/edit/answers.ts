@@ -9,9 +9,9 @@ export type Path = readonly (string | number)[];
 export type Value = string | Value[] | { [key: string]: Value } | null;
 
 /**
- * SavedFile answers "file?known=REVISION", which waits a while for another revision. It also
- * answers a post of { text, base } to "save", which is refused with status 409 unless the file
- * still has the revision base.
+ * SavedFile answers "file?known=REVISION&history=STAMP", which waits a while for another revision
+ * or stamp. It also answers a post of { text, base } to "save", which is refused with status 409
+ * unless the file still has the revision base.
  */
 export interface SavedFile {
   /**
@@ -28,6 +28,45 @@ export interface SavedFile {
   inputs: string;
   /** unreadable says why there is no text. */
   unreadable?: string;
+  history: HistoryState;
+}
+
+/** HistoryState is what a page must always know of the file's history. */
+export interface HistoryState {
+  /** stamp changes whenever the history does. */
+  stamp: string;
+  /** current is the ID of the version that the file has. */
+  current: number;
+  /** lacking has the versions with a mark, newest first. */
+  lacking: Versions;
+  /** problem says why new versions will not outlast the server. */
+  problem?: string;
+}
+
+/**
+ * Versions answers "versions", newest first. It also answers two posts. "keep" takes
+ * { text, base }, a text that the page has made from the version base and could not save. "dismiss"
+ * takes { ids }, and removes the marks of those versions.
+ */
+export type Versions = Version[];
+
+/** Version describes a text that the history has. */
+export interface Version {
+  id: number;
+  /** seconds is the Unix time at which the server first had the version. */
+  seconds: number;
+  /** origin is "page", "outside", or "unsaved" for a text that was posted to "keep". */
+  origin: string;
+  /**
+   * mark is "lost" if the file lacks edits that the page has made in this version, or "changed"
+   * if the file has something else in their place.
+   */
+  mark?: string;
+}
+
+/** VersionText answers "version?id=ID". */
+export interface VersionText {
+  text: string;
 }
 
 /** Survey answers "survey": what the saved file means, as far as its problems allow. */

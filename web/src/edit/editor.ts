@@ -1,7 +1,7 @@
 import { refusal } from "../client";
 import { Feed } from "../feed";
 import type { Page } from "../page";
-import type { Path, Problem, Started, Survey } from "./answers";
+import type { Path, Problem, Started, Survey, Version } from "./answers";
 import { Draft, type Edit, type Value } from "./draft";
 import { Saver } from "./file/saver";
 import { Notices } from "./notices";
@@ -50,6 +50,8 @@ export class Editor {
   note = "";
   /** starting is set while a run is being started. */
   starting = false;
+  /** compared is the ID of the version that is shown beside the file. */
+  compared?: number;
   /** forms is the state of the side panel, which outlives a visit to a run. */
   forms?: SidePanel;
   /** version counts the changes for which the forms must be rendered. */
@@ -68,6 +70,11 @@ export class Editor {
   /** busy says that the last edit is not saved yet, or not surveyed. */
   get busy(): boolean {
     return this.saver.status !== "saved" || this.feed.busy;
+  }
+
+  /** lost has the versions with edits that the file lacks, newest first. */
+  get lost(): Version[] {
+    return this.saver.file?.history.lacking.filter(({ mark }) => mark === "lost") ?? [];
   }
 
   /** unmappable says that the file has a problem which keeps the survey from making a map. */
@@ -114,15 +121,16 @@ export class Editor {
     return [...paths, ...sections.map((key) => [key])].map((path) => ({ remove: path }));
   }
 
-  /** restoreEdits brings back the saved edits that the file lacks, as one step of undo. */
-  restoreEdits(): void {
-    const to = this.saver.edits.restoredIn(this.draft.parsed);
-    if (this.draft.apply({ source: [], to })) this.dismissLackingEdits();
+  /** compare shows a version beside the file, or without an ID ends that. */
+  compare(id?: number): void {
+    this.compared = id;
+    this.changed();
   }
 
-  dismissLackingEdits(): void {
-    this.saver.edits.dismiss();
-    this.changed();
+  /** dismiss stops pointing out some versions, in all tabs. They stay in the history. */
+  dismiss(versions: Version[]): void {
+    const ids = versions.map(({ id }) => id);
+    this.get("dismiss", undefined, { ids }).catch((error) => this.changed(refusal(error).message));
   }
 
   /** run shows the saved file in the live view. */

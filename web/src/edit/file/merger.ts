@@ -3,49 +3,36 @@ import type { Draft } from "../draft";
 import type { Notices } from "../notices";
 import { merged } from "../yaml/merge";
 import { Source } from "../yaml/source";
-import type { SavedEdits } from "./savedEdits";
 
-/**
- * Merger brings the file on the disk into the draft. The disk wins a conflict. Whenever that costs
- * the user an edit, there is a notice, and a step of undo that brings the edit back.
- */
+/** Merger brings the file on the disk into the draft. The disk wins a conflict. */
 export class Merger {
   constructor(
     private readonly draft: Draft,
-    private readonly edits: SavedEdits,
     private readonly notices: Notices,
   ) {}
 
   /** open takes the file as the page first finds it. */
   open(file: SavedFile): void {
     this.draft.load(new Source(file.text), file.unreadable);
-    this.edits.open(file);
-    this.offerLackingEdits(file);
   }
 
-  /** merge takes the file as it is now, and keeps the edits made since the known version. */
-  merge(known: SavedFile, file: SavedFile): void {
-    if (file.revision === known.revision) return;
+  /**
+   * merge takes the file as it is now, and keeps the edits made since the known version. If one of
+   * them conflicts, merge returns the text that had them all, which the caller must keep.
+   */
+  merge(known: SavedFile, file: SavedFile): string | undefined {
+    if (file.revision === known.revision) return undefined;
     const { draft } = this;
     const mine = draft.text;
     const unsaved = mine !== known.text;
-    if (unsaved && draft.history.ledTo(known.text, file.text)) {
-      // The change is the page's own save, whose answer was lost.
-      this.edits.add(file.text);
-      return;
-    }
+    const isOwnSaveWithoutAnswer = unsaved && draft.history.ledTo(known.text, file.text);
+    if (isOwnSaveWithoutAnswer) return undefined;
 
     const theirs = new Source(file.text, draft.parsed);
     const both = unsaved ? merged(known.text, mine, theirs) : theirs;
     draft.load(both ?? this.replaySteps(known.text, theirs), file.unreadable);
-    const isEmptied = known.text && !file.text && !file.unreadable;
-    if (!this.offerLackingEdits(file) && isEmptied) this.reportEmptying(known, file);
-    if (!both) {
-      draft.history.add({ before: mine, after: draft.text });
-      this.notices.edit =
-        "An edit was dropped, because another program changed the same lines at the same time. " +
-        "Undo restores your version.";
-    }
+    if (known.text && !file.text && !file.unreadable) this.reportEmptying(known, file);
+    return both ? undefined : mine;
   }
 
   /** replaySteps repeats the steps since base on another text, except for steps that conflict. */
@@ -59,14 +46,6 @@ export class Merger {
       current = next;
     }
     return current;
-  }
-
-  /** offerLackingEdits says whether the file has just lost saved edits, which undo then restores. */
-  private offerLackingEdits(file: SavedFile): boolean {
-    if (file.unreadable || !this.edits.compareWith(file.text)) return false;
-    const { draft } = this;
-    draft.history.add({ before: this.edits.restoredIn(draft.parsed), after: draft.text });
-    return true;
   }
 
   private reportEmptying(known: SavedFile, file: SavedFile): void {

@@ -29,11 +29,12 @@ export class RemoteFile {
   }
 
   /**
-   * poll waits a while for the file to have another revision than the known one. It returns nothing
+   * poll waits a while for the file or its history to differ from the known one. It returns nothing
    * if it is interrupted, and the next poll then goes on waiting for the same answer.
    */
-  async poll(known: string, interruption: Promise<void>): Promise<SavedFile | undefined> {
-    const answer = this.polling ?? this.get(query("file", { known }));
+  async poll(known: SavedFile, interruption: Promise<void>): Promise<SavedFile | undefined> {
+    const call = query("file", { known: known.revision, history: known.history.stamp });
+    const answer = this.polling ?? this.get(call);
     this.polling = undefined;
     const file = await Promise.race([answer, interruption]);
     if (file) return file;

@@ -4,7 +4,6 @@ import type { Draft } from "../draft";
 import type { Notices } from "../notices";
 import { Merger } from "./merger";
 import { RemoteFile } from "./remote";
-import { SavedEdits } from "./savedEdits";
 
 export type Status = "loading" | "saving" | "saved" | "failed";
 
@@ -15,7 +14,8 @@ export class Saver {
   /** file is what the server is known to have. */
   file?: SavedFile;
   readonly remote: RemoteFile;
-  readonly edits = new SavedEdits();
+  /** unkept has drafts that have lost a conflict, until the server has them in its history. */
+  private readonly unkept: { text: string; base: number }[] = [];
   private readonly closing = new AbortController();
   private readonly merger: Merger;
   private readonly waiters: (() => void)[] = [];
@@ -29,7 +29,7 @@ export class Saver {
   ) {
     const { signal } = this.closing;
     this.remote = new RemoteFile(client, signal);
-    this.merger = new Merger(draft, this.edits, notices);
+    this.merger = new Merger(draft, notices);
     draft.onEdit(() => this.wake());
     const warnIfUnsaved = (event: Event): void => {
       if (this.unsaved) event.preventDefault();
@@ -55,7 +55,7 @@ export class Saver {
   }
 
   private get unsaved(): boolean {
-    return this.draft.text !== (this.file?.text ?? "");
+    return this.draft.text !== (this.file?.text ?? "") || this.unkept.length > 0;
   }
 
   private async run(): Promise<void> {
@@ -77,10 +77,15 @@ export class Saver {
   }
 
   private async exchange(): Promise<void> {
-    if (this.file && this.unsaved) {
+    if (this.unkept.length) {
+      await this.remote.send("keep", this.unkept[0]);
+      const file = await this.remote.read(); // It has the mark, so "Saved" is never shown.
+      this.unkept.shift();
+      this.accept(file);
+    } else if (this.file && this.unsaved) {
       await this.save(this.file);
     } else if (this.file && this.status === "saved") {
-      const file = await this.remote.poll(this.file.revision, this.nextEditOrAnswer());
+      const file = await this.remote.poll(this.file, this.nextEditOrAnswer());
       if (file) this.accept(file);
     } else {
       this.accept(await this.remote.read());
@@ -89,17 +94,18 @@ export class Saver {
 
   private async save(known: SavedFile): Promise<void> {
     const file = await this.remote.write(this.draft.text, known.revision);
-    if (file) {
-      this.edits.add(file.text);
-      this.file = file;
-    } else {
-      this.accept(await this.remote.read());
-    }
+    if (file) this.file = file;
+    else this.accept(await this.remote.read());
   }
 
   private accept(file: SavedFile): void {
-    if (this.file) this.merger.merge(this.file, file);
-    else this.merger.open(file);
+    const known = this.file;
+    if (known) {
+      const text = this.merger.merge(known, file);
+      if (text !== undefined) this.unkept.push({ text, base: known.history.current });
+    } else {
+      this.merger.open(file);
+    }
     this.file = file;
   }
 

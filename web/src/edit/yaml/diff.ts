@@ -30,12 +30,12 @@ export function diff(before: string, after: string): Splice[] {
 }
 
 /** diffLines returns a splice for each stretch of lines in which two texts differ. */
-export function diffLines(before: string[], after: string[]): Splice[] {
+function diffLines(before: string[], after: string[]): Splice[] {
   return diffParts(before, after, 0);
 }
 
 /** diffWords compares two lines, of which the first is at an offset. */
-export function diffWords(before: string, after: string, offset: number): Splice[] {
+function diffWords(before: string, after: string, offset: number): Splice[] {
   const oldWords = wordsOf(before);
   const newWords = wordsOf(after);
   if (oldWords.length !== newWords.length) return diffParts(oldWords, newWords, offset);
@@ -99,7 +99,7 @@ function middleSharedPart(before: string[], after: string[]): string | undefined
   return shared[Math.floor(shared.length / 2)];
 }
 
-export function counted(parts: string[]): Map<string, number> {
+function counted(parts: string[]): Map<string, number> {
   const counts = new Map<string, number>();
   for (const part of parts) counts.set(part, (counts.get(part) ?? 0) + 1);
   return counts;

@@ -12,8 +12,11 @@ import { differences, pathOf } from "./value";
 export function merged(base: string, ours: string, theirs: Source): Source | undefined {
   if (base === theirs.text || ours === theirs.text) return new Source(ours, theirs);
   if (theirs.broken) return undefined;
-  const text = joined(base, [...diff(base, theirs.text), ...diff(base, ours)]);
-  if (text === undefined) return undefined;
+  const splices = [...diff(base, theirs.text), ...diff(base, ours)];
+  const text = joined(base, splices);
+  // Equal insertions do not overlap. They arise when a stale save has undone the step already.
+  const isRepeated = new Set(splices.map(String)).size < splices.length;
+  if (text === undefined || isRepeated) return undefined;
   const result = new Source(text, theirs);
   if (result.broken) return undefined;
   // Items can have equal lines, so the text alone could carry a change to another item.
