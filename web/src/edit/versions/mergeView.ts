@@ -61,6 +61,8 @@ class Buttons extends WidgetType {
 }
 
 const theme = EditorView.theme({
+  // Many fonts lack the sign that the library puts there.
+  ".cm-collapsedLines:before, .cm-collapsedLines:after": { display: "none" },
   ".choices button": {
     marginLeft: "8px",
     padding: "0 6px",
