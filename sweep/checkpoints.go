@@ -12,6 +12,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/formats/secret"
@@ -39,9 +40,9 @@ type ledgerCheckpoints struct {
 	usable map[int][]runCheckpoint
 	// files holds the names that are to go once the row of a run is stored.
 	files map[workers.RunID][]string
-	// spent holds the names whose rows may not have reached the object store, with the rows that
-	// the store must have first.
-	spent map[string]span
+	// spent holds the names whose rows may not have reached the object store, with the file of rows
+	// that the store must have first. The mirror uploads such a file only when it is complete.
+	spent map[string]string
 }
 
 // openCheckpoints finds the checkpoints that count, and has the pool take new ones. It returns nil
@@ -53,7 +54,7 @@ func (e *execution) openCheckpoints() *ledgerCheckpoints {
 	l := &ledgerCheckpoints{
 		sweep: e.Sweep, store: e.store, ledger: e.ledger, isMirrored: e.dir != e.Out, build: e.build,
 		orders: checkpointOrders{usualSchedule(), e.ledger.dir, e.id}, notify: e.Notify,
-		usable: map[int][]runCheckpoint{}, files: map[workers.RunID][]string{}, spent: map[string]span{},
+		usable: map[int][]runCheckpoint{}, files: map[workers.RunID][]string{}, spent: map[string]string{},
 	}
 	if e.schedule != nil {
 		l.orders.checkpointSchedule = *e.schedule
@@ -135,18 +136,11 @@ func (l *ledgerCheckpoints) fetch(ctx context.Context, c runCheckpoint) (path st
 		return "", nil, err
 	}
 	// The worker reports a checkpoint that another process has removed, as it does a damaged one.
-	if err := errors.Join(l.store.Get(ctx, ledgerDir+"/"+c.name, f), f.Close()); err != nil && l.isListed(ctx, c) {
+	if err := errors.Join(l.store.Get(ctx, ledgerDir+"/"+c.name, f), f.Close()); err != nil && !archive.IsMissing(err) {
 		release()
 		return "", nil, err
 	}
 	return path, release, nil
-}
-
-// isListed reports whether the store may still have a checkpoint.
-func (l *ledgerCheckpoints) isListed(ctx context.Context, c runCheckpoint) bool {
-	sizes, err := l.store.List(ctx, ledgerDir)
-	_, isListed := sizes[c.name]
-	return isListed || err != nil
 }
 
 // take moves a worker's file into the store as the checkpoint c. That replaces the other checkpoints
@@ -236,7 +230,7 @@ func (l *ledgerCheckpoints) removingAfter(ctx context.Context, store func(Row) e
 
 // spend removes checkpoints as soon as the rows so far are in the store.
 func (l *ledgerCheckpoints) spend(ctx context.Context, names []string) {
-	end, err := l.ledger.syncNow()
+	rows, err := l.ledger.syncNow()
 	if err != nil {
 		return
 	}
@@ -247,7 +241,7 @@ func (l *ledgerCheckpoints) spend(ctx context.Context, names []string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, name := range names {
-		l.spent[name] = end
+		l.spent[name] = rows
 	}
 }
 
@@ -256,12 +250,13 @@ func (l *ledgerCheckpoints) removeSpent(ctx context.Context) {
 	l.mu.Lock()
 	spent := maps.Clone(l.spent)
 	l.mu.Unlock()
-	if len(spent) == 0 {
-		return
-	}
-	sizes, _ := l.store.List(ctx, ledgerDir) // After an error, they stay until the next call.
+	isStored := map[string]bool{}
 	for name, rows := range spent {
-		if sizes[rows.name] < rows.to {
+		if _, isAsked := isStored[rows]; !isAsked {
+			// After an error, the checkpoints stay until the next call.
+			isStored[rows], _ = l.store.Has(ctx, ledgerDir+"/"+rows)
+		}
+		if !isStored[rows] {
 			continue
 		}
 		l.remove(ctx, []string{name})
@@ -298,12 +293,12 @@ func (l *ledgerCheckpoints) remove(ctx context.Context, names []string) {
 }
 
 // syncNow makes all rows so far durable, and returns the file that has the last of them.
-func (l *fileLedger) syncNow() (span, error) {
+func (l *fileLedger) syncNow() (name string, _ error) {
 	l.sync()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.err != nil {
-		return span{}, l.err
+		return "", l.err
 	}
-	return span{name: l.written[len(l.written)-1], to: l.size}, nil
+	return l.written[len(l.written)-1], nil
 }

@@ -5,6 +5,7 @@ package sweep
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"net/http"
 	"strings"
@@ -105,5 +106,24 @@ func TestARefusedFreshSweepLeavesAnObjectStoreAlone(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), "points.csv") || !maps.Equal(before, bucket.Objects()) {
 			t.Errorf("with the status %d, the store has changed, or the error is wrong: %v", status, err)
 		}
+	}
+}
+
+//simnode:race stores
+func TestSpentCheckpointsGoWithoutAListingOfTheLedger(t *testing.T) {
+	bucket := s3test.Start(t)
+	objects := map[string]string{"study/ledger/sent.rows": "x", "study/ledger/a": "", "study/ledger/b": ""}
+	for i := range 100 {
+		objects[fmt.Sprint("study/ledger/tables/", i)] = ""
+	}
+	bucket.SetObjects(objects)
+	store, err := openForWriting(t.Context(), bucket.URL("study"))
+	check(t, err)
+	defer store.Close()
+	l := &ledgerCheckpoints{store: store, spent: map[string]string{"a": "sent.rows", "b": "unsent.rows"}}
+	l.removeSpent(t.Context())
+	delete(objects, "study/ledger/a")
+	if cost := bucket.TakeCost(); cost != (s3test.Cost{Requests: 3}) || !maps.Equal(objects, bucket.Objects()) {
+		t.Errorf("the cost is %+v, and %v is left", cost, l.spent)
 	}
 }

@@ -9,4 +9,5 @@
 //
 //   - bucket: a collection of objects addressed by key, in a directory or object store
 //   - piece: an object that contains a byte range of a recorded file
+//   - span: a byte range of a recorded file that a checkpoint takes from the pieces of one epoch
 package archive

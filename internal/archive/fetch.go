@@ -172,14 +172,18 @@ func (a *Archive) ReadFile(ctx context.Context, number uint64, name string, from
 
 // writeFile writes a checkpoint's file to w, starting at byte offset from.
 func (a *Archive) writeFile(ctx context.Context, number uint64, f File, from int64, w io.Writer) error {
-	for _, p := range f.Pieces {
-		if p.Until <= from {
+	pieces, err := a.piecesOf(ctx, number, f, pieceLists{})
+	if err != nil {
+		return err
+	}
+	for _, p := range pieces {
+		if p.until <= from {
 			continue
 		}
-		if _, err := a.readPiece(ctx, number, f.header(p), from, p.Until, w); err != nil {
+		if _, err := a.readPiece(ctx, number, p.pieceHeader, from, p.until, w); err != nil {
 			return err
 		}
-		from = p.Until
+		from = p.until
 	}
 	return nil
 }
@@ -202,8 +206,12 @@ func (a *Archive) EachObject(
 		keys = append(keys, n.id.key())
 	}
 	for _, file := range c.Files {
-		for _, p := range file.Pieces {
-			keys = append(keys, file.header(p).key())
+		pieces, err := a.piecesOf(ctx, number, file, pieceLists{})
+		if err != nil {
+			return err
+		}
+		for _, p := range pieces {
+			keys = append(keys, p.key())
 		}
 	}
 	for _, subdir := range []string{tablesDir, "segments"} {

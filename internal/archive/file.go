@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"hash"
 	"io"
-	"math"
 	"path"
 	"slices"
 	"strconv"
@@ -21,17 +20,8 @@ import (
 type File struct {
 	Name   string `json:"name"`
 	Length int64  `json:"length"`
-	// Pieces hold the file's contents, in order. Commit sets them.
-	Pieces []Piece `json:"pieces,omitempty"`
-}
-
-// Piece refers to an object that holds bytes [From, To) of a recorded file. Of these, the
-// checkpoint uses the bytes from the previous piece's Until (0 for the first piece) up to Until.
-type Piece struct {
-	Epoch uint64 `json:"epoch"`
-	From  int64  `json:"from"`
-	To    int64  `json:"to"`
-	Until int64  `json:"until"`
+	// Spans hold the file's contents, in order. Commit sets them.
+	Spans []Span `json:"pieces,omitempty"`
 }
 
 // pieceMagic starts a piece's object. It is followed by the length of the pieceHeader (4 bytes),
@@ -44,8 +34,6 @@ type pieceHeader struct {
 	From  int64  `json:"from"`
 	To    int64  `json:"to"`
 }
-
-func (f File) header(p Piece) pieceHeader { return pieceHeader{f.Name, p.Epoch, p.From, p.To} }
 
 // maxPieceHeader is the maximum size of a header, in bytes.
 const maxPieceHeader = 1 << 16
@@ -89,20 +77,14 @@ func checkName(name string) error {
 	return nil
 }
 
-// PutFile stores bytes [from, to) of a recorded file, reading them from the same offsets in r.
-// Within an epoch, a file's bytes must not change once written. Storing an identical piece again
-// has no effect. Pieces may overlap; Commit takes each byte from the newest epoch that has it.
-func (a *Archive) PutFile(ctx context.Context, epoch uint64, name string, from, to int64, r io.ReaderAt) error {
-	if from == to && from >= 0 {
-		return checkName(name)
-	}
-	h := pieceHeader{name, epoch, from, to}
+// putPiece stores a piece with the file's bytes from r, unless the archive has the same piece.
+func (a *Archive) putPiece(ctx context.Context, h pieceHeader, r io.ReaderAt) error {
 	if err := h.check(); err != nil {
 		return fmt.Errorf("archive %s: %w", a.where, err)
 	}
 	there, err := a.exists(ctx, h.key())
 	if err == nil && !there {
-		there, err = a.put(ctx, h.key(), to-from, false, func(w io.Writer) error {
+		there, err = a.put(ctx, h.key(), h.To-h.From, false, func(w io.Writer) error {
 			_, err := h.write(w, r)
 			return err
 		})
@@ -227,48 +209,7 @@ func (a *Archive) pieces(ctx context.Context, name string) (list []pieceHeader, 
 	return list, err
 }
 
-// Covered returns the length of the prefix of a recorded file that the archive holds without gaps,
-// counting the pieces of all epochs. The next PutFile should start no later than there.
-func (a *Archive) Covered(ctx context.Context, name string) (int64, error) {
-	if err := checkName(name); err != nil {
-		return 0, err
-	}
-	list, err := a.pieces(ctx, name)
-	if err != nil {
-		return 0, err
-	}
-	_, end := cover(list, math.MaxInt64)
-	return end, nil
-}
-
-// cover chooses pieces for the first length bytes of a file, taking each byte from the newest epoch
-// that has it. end is the offset of the first byte that no piece has, or length if none is missing.
-func cover(list []pieceHeader, length int64) (chosen []Piece, end int64) {
-	for at := int64(0); at < length; {
-		var best *pieceHeader
-		for i := range list {
-			p := &list[i]
-			isBetter := best == nil || p.Epoch > best.Epoch || (p.Epoch == best.Epoch && p.To > best.To)
-			if p.From <= at && at < p.To && isBetter {
-				best = p
-			}
-		}
-		if best == nil {
-			return chosen, at
-		}
-		until := min(best.To, length)
-		for _, p := range list {
-			if p.Epoch > best.Epoch && p.From > at {
-				until = min(until, p.From)
-			}
-		}
-		chosen = append(chosen, Piece{best.Epoch, best.From, best.To, until})
-		at = until
-	}
-	return chosen, length
-}
-
-// checkFiles checks that the names are valid and unique, and that the pieces cover each file.
+// checkFiles checks that the names are valid and unique, and that the spans cover each file.
 func checkFiles(files []File) error {
 	for i, f := range files {
 		if err := checkName(f.Name); err != nil {
@@ -278,8 +219,8 @@ func checkFiles(files []File) error {
 			return fmt.Errorf("file %s is listed twice", f.Name)
 		}
 		at := int64(0)
-		for _, p := range f.Pieces {
-			if p.From < 0 || p.From > at || p.Until <= at || p.Until > p.To {
+		for _, p := range f.Spans {
+			if p.Until <= at {
 				return fmt.Errorf("file %s: its segments are not contiguous at byte %d", f.Name, at)
 			}
 			at = p.Until

@@ -9,13 +9,16 @@ import (
 )
 
 // Format is the current version of archives. To raise it, append a migration to archiveFormat.
-const Format = 1
+const Format = 2
 
 // archiveFormat lists the migrations of an archive's JSON objects, whose kinds are runObject and
 // manifestKind. They run in memory on every read, so an archive may be read-only and may mix
 // versions. Package checkpoint migrates the increments and manifests within.
 func archiveFormat() stored.Format[stored.Document] {
-	return stored.Format[stored.Document]{Oldest: 1}
+	// A manifest of format 1 lists every piece, and each reads as a Span. The version must rise all
+	// the same: a program of format 1 would prune the pieces that a span does not name.
+	piecesToSpans := func(stored.Document) error { return nil }
+	return stored.Format[stored.Document]{Oldest: 1, Migrations: []func(stored.Document) error{piecesToSpans}}
 }
 
 // sealedHeader returns the start of a JSON object's first line, which gives the object's kind. The

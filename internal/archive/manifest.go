@@ -47,97 +47,6 @@ func (a *Archive) Numbers(ctx context.Context) (list []uint64, err error) {
 	return list, nil
 }
 
-// Commit writes a checkpoint's manifest, after which the checkpoint exists in the archive. The
-// archive must already hold every increment that the parts need, and the first Length bytes of each
-// file. Committing the same checkpoint again has no effect. A checkpoint that the archive lacks is
-// refused if a newer one is already committed.
-func (a *Archive) Commit(ctx context.Context, m *checkpoint.Manifest, files []File) error {
-	if err := m.Check(); err != nil {
-		return fmt.Errorf("archive %s: %w", a.where, err)
-	}
-	numbers, err := a.Numbers(ctx)
-	if err != nil {
-		return err
-	}
-	if slices.Contains(numbers, m.Number) {
-		return a.sameCheckpoint(ctx, m, files)
-	}
-	if n := len(numbers); n > 0 && numbers[n-1] > m.Number {
-		return fmt.Errorf("archive %s: checkpoint %d is already committed, so %d cannot be", a.where, numbers[n-1], m.Number)
-	}
-	if err := a.checkParts(ctx, m); err != nil {
-		return err
-	}
-	c := &committed{Format: a.format.Version(), Manifest: m}
-	for _, f := range files {
-		covered, err := a.coverFile(ctx, f)
-		if err != nil {
-			return err
-		}
-		c.Files = append(c.Files, covered)
-	}
-	if err := checkFiles(c.Files); err != nil {
-		return fmt.Errorf("archive %s: checkpoint %d: %w", a.where, m.Number, err)
-	}
-	data, err := seal(manifestKind, c)
-	if err != nil {
-		return a.failed("write", manifestKey(m.Number), err)
-	}
-	there, err := a.put(ctx, manifestKey(m.Number), int64(len(data)), false, writeBytes(data))
-	if err == nil && there {
-		err = a.sameCheckpoint(ctx, m, files)
-	}
-	return err
-}
-
-// checkParts returns an error unless the archive holds all increments that m needs.
-func (a *Archive) checkParts(ctx context.Context, m *checkpoint.Manifest) error {
-	here, err := a.increments(ctx)
-	if err != nil {
-		return err
-	}
-	for _, ref := range m.Parts {
-		id := increment{m.Number, ref.Part}
-		if _, ok := here[id]; !ok {
-			return fmt.Errorf("archive %s: checkpoint %d cannot be committed: %s is missing", a.where, m.Number, id.key())
-		}
-		p, err := a.readPartHeader(ctx, m.Number, id)
-		if err != nil {
-			return err
-		}
-		if err := a.sameRoot(id, p.Root, ref.Root); err != nil {
-			return err
-		}
-		for _, l := range p.Chain {
-			older := increment{l.Number, ref.Part}
-			if _, ok := here[older]; !ok {
-				return fmt.Errorf("archive %s: checkpoint %d cannot be committed: it builds on %s, which is missing", a.where, m.Number, older.key())
-			}
-			if l.Number < ref.Base || !slices.Contains(m.Chain, l.Number) {
-				return fmt.Errorf("archive %s: checkpoint %d: part %d builds on %d, which is not in its chain starting at %d",
-					a.where, m.Number, ref.Part, l.Number, ref.Base)
-			}
-		}
-	}
-	return nil
-}
-
-// coverFile returns f with its Pieces set.
-func (a *Archive) coverFile(ctx context.Context, f File) (File, error) {
-	if err := checkName(f.Name); err != nil {
-		return f, fmt.Errorf("archive %s: %w", a.where, err)
-	}
-	list, err := a.pieces(ctx, f.Name)
-	if err != nil {
-		return f, err
-	}
-	pieces, end := cover(list, f.Length)
-	if end != f.Length {
-		return f, fmt.Errorf("archive %s: file %s should have %d bytes, but only the first %d are present", a.where, f.Name, f.Length, end)
-	}
-	return File{f.Name, f.Length, pieces}, nil
-}
-
 // sameCheckpoint returns a *ConflictError if the stored checkpoint differs from m and files in its
 // time, its parts' roots, or its files' names and lengths.
 func (a *Archive) sameCheckpoint(ctx context.Context, m *checkpoint.Manifest, files []File) error {
@@ -228,14 +137,11 @@ func (a *Archive) Sizes(ctx context.Context, list []Checkpoint) ([]Size, error) 
 	}
 	sizes := make([]Size, len(list))
 	for i, c := range list {
-		for _, ref := range c.Manifest.Parts {
-			for _, n := range c.Manifest.Chain {
-				switch {
-				case n == c.Manifest.Number:
-					sizes[i].Written += bytes[increment{n, ref.Part}]
-				case n >= ref.Base:
-					sizes[i].Shared += bytes[increment{n, ref.Part}]
-				}
+		for _, id := range c.increments() {
+			if id.number == c.Manifest.Number {
+				sizes[i].Written += bytes[id]
+			} else {
+				sizes[i].Shared += bytes[id]
 			}
 		}
 	}

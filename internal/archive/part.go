@@ -83,6 +83,12 @@ func (a *Archive) cacheRoot(id increment, root string) {
 	a.roots[id] = root
 }
 
+func (a *Archive) forgetRoot(id increment) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	delete(a.roots, id)
+}
+
 // root returns the root hash of an increment, or "" if the archive does not hold it.
 func (a *Archive) root(ctx context.Context, id increment) (string, error) {
 	a.mu.Lock()

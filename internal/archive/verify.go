@@ -39,8 +39,9 @@ func (a *Archive) Verify(ctx context.Context, progress func(Verdict)) error {
 		return err
 	}
 	seen := verified{}
+	lists := pieceLists{}
 	for _, n := range numbers {
-		c, err := a.verify(ctx, n, seen)
+		c, err := a.verify(ctx, n, seen, lists)
 		if errors.Is(err, ErrUnknown) {
 			continue // pruned since the listing
 		}
@@ -56,7 +57,7 @@ func (a *Archive) Verify(ctx context.Context, progress func(Verdict)) error {
 // Check reads one checkpoint's manifest and the increments and file pieces that it needs, and
 // returns the first error. Unlike Verify, it does not read the run object and the bundle.
 func (a *Archive) Check(ctx context.Context, number uint64) error {
-	_, err := a.verify(ctx, number, verified{})
+	_, err := a.verify(ctx, number, verified{}, pieceLists{})
 	return err
 }
 
@@ -73,7 +74,7 @@ func (v verified) once(what string, f func() error) error {
 }
 
 // verify reads a manifest and the increments and file pieces that it needs, and returns the first error.
-func (a *Archive) verify(ctx context.Context, number uint64, seen verified) (*Checkpoint, error) {
+func (a *Archive) verify(ctx context.Context, number uint64, seen verified, lists pieceLists) (*Checkpoint, error) {
 	c, err := a.Checkpoint(ctx, number)
 	if err != nil {
 		return nil, err
@@ -88,8 +89,12 @@ func (a *Archive) verify(ctx context.Context, number uint64, seen verified) (*Ch
 		}
 	}
 	for _, f := range c.Files {
-		for _, p := range f.Pieces {
-			h := f.header(p)
+		pieces, err := a.piecesOf(ctx, number, f, lists)
+		if err != nil {
+			return c, err
+		}
+		for _, p := range pieces {
+			h := p.pieceHeader
 			if err := seen.once(h.key(), func() error {
 				_, err := a.readPiece(ctx, number, h, 0, 0, io.Discard)
 				return err

@@ -14,13 +14,15 @@ import (
 // Copier copies a run to its archive. In a cluster, each member copies its parts and the recorder
 // commits.
 type Copier struct {
-	to    *archive.Archive
+	to    *archive.Writer
 	run   *Run
 	epoch uint64
 	// start holds the lengths of the recorded files at the start of the epoch. Bytes that earlier
 	// epochs archived beyond these lengths are obsolete.
 	start  map[string]int64
 	copied map[string]int64
+	// indexed is the length of the index of agents up to which the archive has their files.
+	indexed int64
 }
 
 // NewCopier initializes to as the archive of a run, and returns a Copier for one epoch. start is
@@ -46,7 +48,8 @@ func NewCopier(ctx context.Context, to *archive.Archive, run *Run, epoch uint64,
 	if err != nil {
 		return nil, err
 	}
-	return &Copier{to, run, epoch, start.lengths(), map[string]int64{}}, nil
+	keep := archive.Retention{Last: run.Settings.Policy.Keep, Every: run.Settings.Policy.KeepEvery}
+	return &Copier{to: to.NewWriter(keep), run: run, epoch: epoch, start: start.lengths(), copied: map[string]int64{}}, nil
 }
 
 // archivedID returns the ID under which an archive holds a run, or is to hold it. The members of a
@@ -75,12 +78,21 @@ func (c *Copier) Part(ctx context.Context, from *checkpoint.Store, number uint64
 		return nil, err
 	}
 	chain := Chain(p)
+	c.NoteCopied(part, chain)
 	for i, n := range chain {
 		if err := c.to.PutPart(ctx, from, n, part); err != nil {
 			return chain[:i], err
 		}
 	}
 	return chain, nil
+}
+
+// NoteCopied tells the Copier of increments that a member copies, so that it can prune those whose
+// checkpoints are never committed.
+func (c *Copier) NoteCopied(part int, numbers []uint64) {
+	for _, n := range numbers {
+		c.to.NoteIncrement(n, part)
+	}
 }
 
 // Commit copies the run's large tables and the recorded files in dir up to their lengths at
@@ -90,10 +102,10 @@ func (c *Copier) Commit(ctx context.Context, from PartReader, m *checkpoint.Mani
 	if err != nil {
 		return err
 	}
-	if err := c.run.archiveTables(ctx, c.to); err != nil {
+	if err := c.run.archiveTables(ctx, c.to.Archive); err != nil {
 		return err
 	}
-	if err := r.archiveAgents(ctx, dir, c.to); err != nil {
+	if err := c.agents(ctx, dir, r); err != nil {
 		return err
 	}
 	var files []archive.File
@@ -107,9 +119,7 @@ func (c *Copier) Commit(ctx context.Context, from PartReader, m *checkpoint.Mani
 }
 
 // Prune applies the run's retention to the archive.
-func (c *Copier) Prune(ctx context.Context) error {
-	return c.to.Prune(ctx, c.run.Settings.Policy.Keep, c.run.Settings.Policy.KeepEvery)
-}
+func (c *Copier) Prune(ctx context.Context) error { return c.to.Prune(ctx) }
 
 func (c *Copier) file(ctx context.Context, dir string, f record.FileState) error {
 	from, known := c.copied[f.Name]

@@ -222,6 +222,7 @@ func (a *archiver) newestCopiedByAll(ctx context.Context) (newest *control.Check
 		if answer.Trouble != "" {
 			trouble = fmt.Sprintf("node %s: %s", name, answer.Trouble)
 		}
+		a.copier.NoteCopied(i, answer.Numbers)
 		have = slices.DeleteFunc(have, func(n uint64) bool { return !slices.Contains(answer.Numbers, n) })
 	}
 	job := a.e.job(a.job.ID)

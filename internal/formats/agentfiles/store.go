@@ -2,6 +2,7 @@ package agentfiles
 
 import (
 	"context"
+	"errors"
 	"io"
 	"os"
 	"path/filepath"
@@ -48,14 +49,34 @@ func Upload(ctx context.Context, out string, to Store, files []File) error {
 	if err != nil {
 		return err
 	}
-	return eachLacking(files, here, there, func(f File) error {
-		file, err := os.Open(filepath.Join(out, f.Key))
-		if err != nil {
+	return eachLacking(files, here, there, func(f File) error { return upload(ctx, out, to, f) })
+}
+
+// UploadNew is Upload for files that the store cannot have yet. It lists neither place, so its
+// cost does not depend on the earlier files.
+func UploadNew(ctx context.Context, out string, to Store, files []File) error {
+	for _, f := range files {
+		if err := upload(ctx, out, to, f); err != nil {
 			return err
 		}
-		defer file.Close()
-		return to.Put(ctx, f.Key, file, f.Bytes)
-	})
+	}
+	return nil
+}
+
+// upload does nothing unless the output directory has the file in full.
+func upload(ctx context.Context, out string, to Store, f File) error {
+	file, err := os.Open(filepath.Join(out, f.Key))
+	if errors.Is(err, os.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	if info, err := file.Stat(); err != nil || info.Size() != f.Bytes {
+		return err
+	}
+	return to.Put(ctx, f.Key, file, f.Bytes)
 }
 
 // Download gives an output directory those of the files that it lacks and the store has.
