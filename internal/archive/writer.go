@@ -18,6 +18,8 @@ type Writer struct {
 	keep Retention
 	// known is nil until the archive has been listed.
 	known *inventory
+	// lastPut has the increment of each part that PutPart has stored last.
+	lastPut map[int]*checkpoint.Part
 }
 
 // Retention says which checkpoints to keep, like the arguments of checkpoint.Store.Prune.
@@ -29,7 +31,23 @@ type Retention struct {
 }
 
 // NewWriter returns a Writer. It does not contact the archive.
-func (a *Archive) NewWriter(keep Retention) *Writer { return &Writer{Archive: a, keep: keep} }
+func (a *Archive) NewWriter(keep Retention) *Writer {
+	return &Writer{Archive: a, keep: keep, lastPut: map[int]*checkpoint.Part{}}
+}
+
+// PutPart is Archive.PutPart, and spares Commit reading the increment back.
+func (w *Writer) PutPart(ctx context.Context, from *checkpoint.Store, number uint64, part int) error {
+	p, err := from.Part(number, part)
+	if err != nil {
+		return err
+	}
+	w.NoteIncrement(number, part)
+	if err := w.Archive.PutPart(ctx, from, number, part); err != nil {
+		return err
+	}
+	w.lastPut[part] = p
+	return nil
+}
 
 // NoteIncrement says that the archive may have got an increment. Prune then removes it even if no
 // checkpoint that needs it is ever committed.
@@ -126,7 +144,7 @@ func (w *Writer) checkParts(ctx context.Context, m *checkpoint.Manifest) error {
 		} else if !there {
 			return fmt.Errorf("archive %s: checkpoint %d cannot be committed: %s is missing", w.where, m.Number, id.key())
 		}
-		p, err := w.readPartHeader(ctx, m.Number, id)
+		p, err := w.partOf(ctx, id)
 		if err != nil {
 			return err
 		}
@@ -147,6 +165,13 @@ func (w *Writer) checkParts(ctx context.Context, m *checkpoint.Manifest) error {
 		}
 	}
 	return nil
+}
+
+func (w *Writer) partOf(ctx context.Context, id increment) (*checkpoint.Part, error) {
+	if p := w.lastPut[id.part]; p != nil && p.Number == id.number {
+		return p, nil
+	}
+	return w.readPartHeader(ctx, id.number, id)
 }
 
 // hasIncrement asks the archive only about an increment that is new to the Writer.

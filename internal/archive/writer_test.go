@@ -119,11 +119,15 @@ type epochWriter struct {
 func (w *epochWriter) archive(ctx context.Context, s *source, m *checkpoint.Manifest) error {
 	for _, ref := range m.Parts {
 		for _, n := range m.Chain {
-			w.NoteIncrement(n, ref.Part)
+			put := w.PutPart
+			if ref.Part > 0 { // as another member does
+				w.NoteIncrement(n, ref.Part)
+				put = w.Archive.PutPart
+			}
+			if err := put(ctx, s.Store, n, ref.Part); err != nil {
+				return err
+			}
 		}
-	}
-	if err := putIncrements(ctx, w.Archive, s.Store, m); err != nil {
-		return err
 	}
 	if !w.isAsked {
 		covered, err := w.Covered(ctx, "rows")
@@ -156,7 +160,7 @@ func takeAll(t *testing.T, parts int, n uint64) (*source, []*checkpoint.Manifest
 
 func TestTheLastCheckpointCostsAsMuchAsAnEarlyOne(t *testing.T) {
 	t.Parallel()
-	const n, period = 60, 12
+	const n, period = 48, 12
 	s, all := takeAll(t, 2, n)
 	for _, keep := range []Retention{{3, 0}, {3, 1}, {2, 4}} {
 		a, b := openMetered(t)

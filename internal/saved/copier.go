@@ -78,7 +78,6 @@ func (c *Copier) Part(ctx context.Context, from *checkpoint.Store, number uint64
 		return nil, err
 	}
 	chain := Chain(p)
-	c.NoteCopied(part, chain)
 	for i, n := range chain {
 		if err := c.to.PutPart(ctx, from, n, part); err != nil {
 			return chain[:i], err
@@ -87,8 +86,8 @@ func (c *Copier) Part(ctx context.Context, from *checkpoint.Store, number uint64
 	return chain, nil
 }
 
-// NoteCopied tells the Copier of increments that a member copies, so that it can prune those whose
-// checkpoints are never committed.
+// NoteCopied tells the Copier of increments that another member has copied, so that it can prune
+// those whose checkpoints are never committed.
 func (c *Copier) NoteCopied(part int, numbers []uint64) {
 	for _, n := range numbers {
 		c.to.NoteIncrement(n, part)

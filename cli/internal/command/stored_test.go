@@ -151,7 +151,7 @@ func TestTheSameCommandContinuesAStoredRun(t *testing.T) {
 }
 
 func TestStoredExportsAndArchivesResume(t *testing.T) {
-	eachStored(t, []string{"b6332ff/queue", "20e847e/platforms"}, func(s storedData) {
+	eachStored(t, []string{"b6332ff/queue", "20e847e/platforms", "unreleased/spans"}, func(s storedData) {
 		s.run("checkpoint import run.zip imported")
 		s.resume("imported", "imported/results")
 		s.resume("./archive --data fetched", "fetched/results")
