@@ -302,7 +302,8 @@ class Sequence {
     const { desk } = this;
     const [id] = await desk.lost();
     const { text } = await desk.ask(`version?id=${id}`);
-    const wanted = editsIn(text + desk.text.replace(/end: .*/, ""));
+    const before = desk.text;
+    const wanted = editsIn(text + before.replace(/end: .*/, ""));
     await tab.compare();
     const name = /^(Add|Take end)/;
     while (await tab.dialog.getByRole("button", { name }).count()) {
@@ -310,17 +311,17 @@ class Sequence {
       this.saved.add(desk.text);
     }
     await tab.click("Close");
-    const isReused = (edit) => edit.startsWith("at:") && !desk.text.includes(edit);
     // A name that the stale save has freed may have been given to another platform since.
-    const namesakes = wanted.filter(isReused).map((edit) => /name: \w+,/.exec(lineOf(text, edit)));
-    assert.ok(
-      namesakes.every((name) => name && desk.text.includes(name[0])),
-      desk.text,
-    );
-    assert.deepEqual(
-      wanted.filter((edit) => !desk.text.includes(edit) && !isReused(edit)),
-      [],
-    );
+    const hasNamesake = (edit) => {
+      if (!edit.startsWith("at:") || !text.includes(edit)) return false;
+      const [name] = text
+        .split(edit)[0]
+        .match(/name: \w+[,\n]/g)
+        .slice(-1);
+      return before.includes(`${name.slice(0, -1)},`) || before.includes(`${name.slice(0, -1)}\n`);
+    };
+    const missing = wanted.filter((edit) => !desk.text.includes(edit) && !hasNamesake(edit));
+    assert.deepEqual(missing, [], desk.text);
   }
 
   async dismiss(tab) {
@@ -330,8 +331,6 @@ class Sequence {
     assert.equal(this.desk.text, before);
   }
 }
-
-const lineOf = (text, part) => text.split("\n").find((line) => line.includes(part)) ?? "";
 
 const [firstSeed, lastSeed = firstSeed] = (process.env.SIMNODE_SEEDS ?? "1").split("-").map(Number);
 for (let seed = firstSeed; seed <= lastSeed; seed++) {
