@@ -163,13 +163,9 @@ func (p *player) join(ctx context.Context) (first scene, err error) {
 	if err != nil {
 		return first, err
 	}
-	m, err := newMapping(p.spec, p.client.Description, inlets)
-	if err = cmp.Or(p.spec.checkPlace(p.client.Description), err); err != nil {
+	m, err := p.mappingFor(p.client.Description, inlets)
+	if err != nil {
 		return first, usage.Wrap(err)
-	}
-	if len(inlets)+len(m.shotInlets) == 0 && p.spec.to == nil && !p.spec.steers {
-		return first, usage.Errorf("the scenario accepts no external entities, and none are sent: "+
-			"add to=HOST:PORT, or %s", exchange.NoInletHelp)
 	}
 	if first.pace = p.host.Pace(); first.pace == 0 && !p.client.Over() {
 		return first, usage.Errorf("DIS works in real time, but the run has no pace: add --pace 1")
