@@ -83,20 +83,20 @@ func (w *workspace) beginOutput() (err error) {
 	if w.plan.Level < record.Summary {
 		return nil
 	}
-	if err := w.claimOutput(); err != nil {
-		return err
-	}
 	var work string
 	if w.dir == nil {
 		work, err = written.Begin(w.out, nil)
 	} else {
 		work, err = w.dir.BeginOutput(w.start, w.out)
 	}
-	if err == nil {
-		w.work = work
-		err = w.plan.KeepEarlierTable(w.out, work)
+	if err != nil {
+		return usage.Wrap(err)
 	}
-	return usage.Wrap(err)
+	if err := w.claimOutput(); err != nil { // A resume that is refused must not have taken the directory.
+		return err
+	}
+	w.work = work
+	return usage.Wrap(w.plan.KeepEarlierTable(w.out, work))
 }
 
 // isAside reports whether the run records beside earlier results.

@@ -1,6 +1,7 @@
 package saved
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"os"
@@ -20,7 +21,7 @@ import (
 // outputLock is the file that is locked while a run writes to an output directory. It contains the
 // path of the run directory. It is never removed, because that could take the lock away from a run
 // that has just started.
-const outputLock = ".lock"
+const outputLock = written.Lock
 
 // ErrOutputLocked is wrapped by LockOutput's error if another process holds the lock.
 var ErrOutputLocked = errors.New("another run is writing")
@@ -31,7 +32,7 @@ func LockOutput(dir string) (io.Closer, error) {
 	if archive.IsObjectStore(dir) {
 		return nil, usage.Errorf("%s is in an object store, and this command writes only to a directory: choose one with --out", archive.Shown(dir))
 	}
-	if err := asrun.Check(dir); err != nil {
+	if err := cmp.Or(written.CheckChoice(dir), asrun.Check(dir)); err != nil {
 		return nil, err
 	}
 	if err := os.MkdirAll(dir, 0o777); err != nil {

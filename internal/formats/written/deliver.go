@@ -23,6 +23,26 @@ import (
 // earlier ones. It is an output directory itself.
 const Aside = "new-results"
 
+// Lock is the file that a command locks in the output directory that it was given. So a folder with
+// this file is the user's choice, even if it has the name Aside.
+const Lock = ".lock"
+
+// CheckChoice refuses the folder Aside of an output directory as the output directory of a command.
+// A stopped run may need its files, and the next run would remove it.
+func CheckChoice(out string) error {
+	path, err := filepath.Abs(out)
+	if err != nil {
+		return err
+	}
+	if filepath.Base(path) != Aside || !hasRecord(filepath.Dir(path)) || wasChosen(path) {
+		return nil
+	}
+	return usage.Errorf("%s is needed for the new results of %s until they are complete: %w",
+		out, filepath.Dir(path), diagnosis.OtherOut())
+}
+
+func wasChosen(dir string) bool { return mayExist(filepath.Join(dir, Lock)) }
+
 // Work returns the directory in which the latest run has recorded: out, or its folder Aside.
 func Work(out string) string {
 	if aside := filepath.Join(out, Aside); hasRecord(aside) {
@@ -95,6 +115,10 @@ func checkFree(aside string) error {
 			return err
 		}
 	}
+	return notFree(aside)
+}
+
+func notFree(aside string) error {
 	return usage.Errorf("%s is needed for the new results until they are complete: "+
 		"rename or remove it, or %w", aside, diagnosis.OtherOut())
 }
@@ -119,10 +143,13 @@ func createAside(out string, fill func(dir string) error) error {
 	return os.Rename(temporary, aside)
 }
 
-// removableAside returns the record of the folder Aside. It refuses a folder that simnode has made,
-// and that holds a user's file.
+// removableAside returns the record of the folder Aside. It refuses a folder that the user has
+// chosen for other results, and one that simnode has made and that holds a user's file.
 func removableAside(out string) (*record, error) {
 	aside := filepath.Join(out, Aside)
+	if wasChosen(aside) {
+		return nil, notFree(aside)
+	}
 	r, err := readRecord(filepath.Join(aside, Record))
 	if err != nil || !r.exists {
 		return r, err
@@ -141,7 +168,7 @@ func removableAside(out string) (*record, error) {
 
 // isScratch reports whether a file of an output directory is neither a result nor a user's.
 func isScratch(name string) bool {
-	return slices.Contains([]string{Record, recordLock, ".lock"}, name) || stray.Is(name) ||
+	return slices.Contains([]string{Record, recordLock}, name) || stray.Is(name) ||
 		strings.HasSuffix(name, partial) || strings.HasPrefix(name, replacedFolder+"/")
 }
 
@@ -222,7 +249,7 @@ func mayBeRecording(dir string) bool {
 
 func putAside(arriving *record, out string) error {
 	aside := filepath.Join(out, Aside)
-	if !hasRecord(aside) {
+	if !hasRecord(aside) || wasChosen(aside) {
 		if err := createAside(out, func(string) error { return nil }); err != nil {
 			return err
 		}
