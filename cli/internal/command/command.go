@@ -279,7 +279,9 @@ func (e *Env) root() *cobra.Command {
 		}
 	}
 	groupCommands(root)
-	completeWords(root)
+	if strings.HasPrefix(cmp.Or(e.args...), cobra.ShellCompRequestCmd) {
+		completeWords(root)
+	}
 	e.nameProgram(root)
 	return root
 }

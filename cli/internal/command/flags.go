@@ -59,7 +59,7 @@ func (w *Word) Add(cmd *cobra.Command, name, shorthand, help string) {
 }
 
 // completeWords gives shell completion to each Word among the flags of cmd and its commands. Cobra
-// never frees a flag that has completion, so a resident program does not call this for its commands.
+// never frees a flag that has completion, so call this only if a shell asks for completions.
 func completeWords(cmd *cobra.Command) {
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		w, isWord := f.Value.(*Word)
