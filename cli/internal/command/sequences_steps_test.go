@@ -153,6 +153,7 @@ func (q *sequence) replay() {
 		name = oneOf(q, name, path.Dir(name))
 	}
 	r.add("--inputs", name)
+	r.mayBeRefused = isIn(name, r.out+"/new-results") // The run would record there.
 	if q.oneIn(4) {
 		q.addData(r)
 	}

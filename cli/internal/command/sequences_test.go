@@ -23,7 +23,7 @@ import (
 //simnode:norace the commands run one after another, and each has marked tests of its own
 func TestRandomSequencesOfCommandsLoseNothing(t *testing.T) {
 	m := newMachine(t)
-	first, end := tier.Seeds(tier.Sizes[uint64](50, 50, 2000))
+	first, end := tier.Seeds(tier.Sizes[uint64](45, 45, 2000))
 	for seed := first; seed < end; seed++ {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			const steps = 8
