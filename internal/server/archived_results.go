@@ -36,26 +36,63 @@ type jobRecord struct {
 
 func resultKey(name string) string { return archivedResultsDir + "/" + name }
 
-// putResults copies a job's results from this node to the archive.
-func (n *Node) putResults(ctx context.Context, job control.Job, r *result) error {
-	job.Gate = nil // the inputs are among the files
-	record := jobRecord{Job: &job, Result: r, Hashes: map[string]string{}}
+// putResults copies a job's results from a store of this node to the archive.
+func (n *Node) putResults(ctx context.Context, from store, job control.Job, r *result) error {
+	hashes := map[string]string{}
 	for _, f := range r.Files {
-		hash, err := n.putResultFile(ctx, job.ID, f)
+		hash, err := n.putResultFile(ctx, from, job.ID, f)
 		if err != nil {
 			return err
 		}
-		record.Hashes[f.Name] = hash
+		hashes[f.Name] = hash
 	}
-	data, err := stored.Seal(recordHeader, record)
+	return n.putRecord(ctx, job, r, hashes)
+}
+
+func (n *Node) putRecord(ctx context.Context, job control.Job, r *result, hashes map[string]string) error {
+	job.Gate = nil // the inputs are among the files
+	job.Rows = nil
+	// The record outlasts the time for which the job is kept.
+	job.Team.KeptUntil = 0
+	job.Team.EndedAt = 0
+	job.Team.Promised = 0
+	data, err := stored.Seal(recordHeader, jobRecord{Job: &job, Result: r, Hashes: hashes})
 	if err != nil {
 		return err
 	}
 	return n.putResultObject(ctx, job.ID, recordName, bytes.NewReader(data), int64(len(data)))
 }
 
-func (n *Node) putResultFile(ctx context.Context, id string, f api.File) (hash string, err error) {
-	file, err := n.store.open(id, f.Name)
+// archiveBeforeEnd copies to the archive the results with which a job is about to end. It gives up
+// if the archive hangs. The record cannot yet say how the job ends, so the history corrects it later.
+func (n *Node) archiveBeforeEnd(ctx context.Context, job control.Job, ref resultRef) error {
+	from, r, err := n.findResult(ref)
+	if err != nil {
+		return err
+	}
+	if _, err := n.archivedRecord(ctx, job.ID); err != nil { // this call has a short timeout
+		return err
+	}
+	var size int64
+	for _, f := range r.Files {
+		size += f.Size
+	}
+	ctx, cancel := context.WithTimeout(ctx, n.archiveTimeout(size))
+	defer cancel()
+	if err := endByResult(&job, r); err != nil {
+		return err
+	}
+	return n.putResults(ctx, from, job, r)
+}
+
+// archiveTimeout returns the time that a copy of so many bytes to the archive may take.
+func (n *Node) archiveTimeout(size int64) time.Duration {
+	startedGiB := 1 + size>>30
+	return n.exec.archive.times.Copy * time.Duration(startedGiB)
+}
+
+func (n *Node) putResultFile(ctx context.Context, from store, id string, f api.File) (hash string, err error) {
+	file, err := from.open(id, f.Name)
 	if err != nil {
 		return "", err
 	}
@@ -68,8 +105,7 @@ func (n *Node) putResultFile(ctx context.Context, id string, f api.File) (hash s
 }
 
 func (n *Node) putResultObject(ctx context.Context, id, name string, content io.ReaderAt, size int64) error {
-	startedGiB := 1 + size>>30
-	timeout := n.exec.archive.times.Copy * time.Duration(startedGiB)
+	timeout := n.archiveTimeout(size)
 	left, err := n.exec.archive.inRun(ctx, timeout, n.exec.runName(id), func(ctx context.Context, a *archive.Archive) error {
 		return a.Put(ctx, resultKey(name), content, size)
 	})

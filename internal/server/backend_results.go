@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/formats/agentfiles"
@@ -32,36 +33,63 @@ func loggedResult(job *control.Job) (*result, error) {
 	return r, err
 }
 
-// locateResults returns either the node to ask for a job's results or, if no live node has them and
-// the archive does, their record.
-func (b backend) locateResults(ctx context.Context, id string) (node string, _ *jobRecord, _ error) {
+// location says where the results of a job can be read: on a node, or else in the archive.
+type location struct {
+	// result includes the summary.
+	result *result
+	node   string
+	record *jobRecord
+}
+
+// locateResults finds the results of a job. It prefers a live node to the archive.
+func (b backend) locateResults(ctx context.Context, id string) (none location, _ error) {
 	job := b.job(id)
 	if job == nil {
 		record, err := b.archivedRecord(ctx, id)
-		if record == nil && err == nil {
-			err = api.Errorf(api.NotFound, "no job %q", id)
+		if record == nil {
+			return none, cmp.Or[error](err, api.Errorf(api.NotFound, "no job %q", id))
 		}
-		return "", record, err
+		return location{result: record.Result, record: record}, nil
 	}
 	logged, err := loggedResult(job)
 	if err != nil {
-		return "", nil, err
+		return none, err
 	}
-	if node := b.holder(ctx, id, logged); node != "" {
-		return node, nil, nil
+	if node, r := b.holder(ctx, id, logged); node != "" {
+		return location{result: r, node: node}, nil
 	}
 	record, err := b.archivedRecord(ctx, id)
-	if err != nil || (record != nil && record.Result.is(logged)) {
-		return "", record, err
+	if err != nil {
+		return none, err
 	}
-	err = api.Errorf(api.Unavailable, "the files of %s are on node %s, which is down: start that node",
-		id, logged.Recorder)
+	if record != nil && record.Result.is(logged) {
+		return location{result: record.Result, record: record}, nil
+	}
+	err = api.Errorf(api.Unavailable, "the files of %s are on node %s, which is down, and no running "+
+		"node has a copy: start that node", id, logged.Recorder)
 	if b.nodes.isAlive(logged.Recorder) { // asking the recorder tells the user what has become of them
-		if _, err = b.resultAt(ctx, logged.Recorder, id); err == nil {
-			return logged.Recorder, nil, nil
+		var r *result
+		if r, err = b.resultAt(ctx, logged.Recorder, id, logged); err == nil {
+			return location{result: r, node: logged.Recorder}, nil
 		}
 	}
-	return "", nil, withRewriteAdvice(displayedJob(job), err)
+	return none, withRewriteAdvice(displayedJob(job), err)
+}
+
+// holder returns a live node that stores logged, the job's result in the Raft log, and the result as
+// that node has it. If it finds no such node, it returns "".
+func (b backend) holder(ctx context.Context, job string, logged *result) (string, *result) {
+	first := slices.Compact([]string{b.config.Name, logged.Recorder})
+	others := slices.DeleteFunc(b.nodes.names(), func(name string) bool { return slices.Contains(first, name) })
+	for _, name := range slices.Concat(first, others) {
+		if !b.nodes.isAlive(name) {
+			continue
+		}
+		if r, err := b.resultAt(ctx, name, job, logged); err == nil {
+			return name, r
+		}
+	}
+	return "", nil
 }
 
 // withRewriteAdvice adds to the reason why the files of a job from displayedJob are out of reach
@@ -99,19 +127,13 @@ func (b backend) wholeResult(ctx context.Context, id string) (*result, error) {
 			return r, err
 		}
 	}
-	node, record, err := b.locateResults(ctx, id)
-	switch {
-	case err != nil:
-		return nil, err
-	case record != nil:
-		return record.Result, nil
-	}
-	return b.resultAt(ctx, node, id)
+	at, err := b.locateResults(ctx, id)
+	return at.result, err
 }
 
-// resultAt returns the result of a job that is stored on the given node.
-func (b backend) resultAt(ctx context.Context, node, id string) (*result, error) {
-	r, err := askResult.Ask(ctx, b.peers, node, resultRequest{Job: id})
+// resultAt returns logged, a job's result in the Raft log, as the given node stores it.
+func (b backend) resultAt(ctx context.Context, node, id string, logged *result) (*result, error) {
+	r, err := askResult.Ask(ctx, b.peers, node, resultRef{Job: id, Result: logged.id()})
 	if err == nil && r == nil {
 		err = fmt.Errorf("node %s responded without the result of %s", node, id)
 	}
@@ -119,29 +141,38 @@ func (b backend) resultAt(ctx context.Context, node, id string) (*result, error)
 }
 
 var (
-	// askResult returns the result of a job that a node stores.
-	askResult = calls.Kind[resultRequest, *result]{Name: "result"}
+	// askResult returns a result that a node stores.
+	askResult = calls.Kind[resultRef, *result]{Name: "result"}
 	// askFile returns up to calls.MaxData bytes of a file that such a result lists.
 	askFile = calls.Kind[fileRequest, []byte]{Name: "file"}
 )
 
-type resultRequest struct{ Job string }
-
 type fileRequest struct {
-	Job, Name string
-	Offset    int64
+	resultRef
+	Name   string
+	Offset int64
 }
 
-func (n *Node) serveResult(_ context.Context, q resultRequest) (*result, error) {
-	r, err := n.store.load(q.Job)
+// findResult is store.find with an error for a result that this node lacks.
+func (n *Node) findResult(ref resultRef) (store, *result, error) {
+	s, r, err := n.store.find(ref)
 	if err == nil && r == nil {
-		err = api.Errorf(api.NotFound, "the results of %s are no longer in the data directory of node %s", q.Job, n.config.Name)
+		err = api.Errorf(api.NotFound, "the results of %s are no longer in the data directory of node %s", ref.Job, n.config.Name)
 	}
+	return s, r, err
+}
+
+func (n *Node) serveResult(_ context.Context, q resultRef) (*result, error) {
+	_, r, err := n.findResult(q)
 	return r, err
 }
 
 func (n *Node) serveFile(_ context.Context, q fileRequest) ([]byte, error) {
-	return n.store.read(q.Job, q.Name, q.Offset)
+	s, _, err := n.findResult(q.resultRef)
+	if err != nil {
+		return nil, err
+	}
+	return s.read(q.Job, q.Name, q.Offset)
 }
 
 // OpenFile implements api.Backend.
@@ -149,22 +180,25 @@ func (b backend) OpenFile(ctx context.Context, id, name string) (io.ReadCloser, 
 	if agentfiles.IsKey(name) {
 		return b.openAgents(ctx, id, name)
 	}
-	holder, record, err := b.locateResults(ctx, id)
-	switch {
-	case err != nil:
-		return nil, err
-	case record != nil:
-		return b.openArchived(ctx, record, name)
-	case holder == b.config.Name:
-		return b.store.open(id, name)
-	}
-	r, err := b.resultAt(ctx, holder, id)
+	at, err := b.locateResults(ctx, id)
 	if err != nil {
 		return nil, err
 	}
-	for _, f := range r.Files {
+	if at.record != nil {
+		return b.openArchived(ctx, at.record, name)
+	}
+	ref := resultRef{Job: id, Result: at.result.id()}
+	if at.node == b.config.Name {
+		s, _, err := b.findResult(ref)
+		if err != nil {
+			return nil, err
+		}
+		return s.open(id, name)
+	}
+	for _, f := range at.result.Files {
 		if f.Name == name {
-			return &remoteFile{ctx: ctx, peers: b.peers, node: holder, job: id, name: name, left: f.Size}, nil
+			next := fileRequest{resultRef: ref, Name: name}
+			return &remoteFile{ctx: ctx, peers: b.peers, node: at.node, next: next, left: f.Size}, nil
 		}
 	}
 	return nil, api.Errorf(api.NotFound, "%s has no file %q", id, name)
@@ -172,11 +206,12 @@ func (b backend) OpenFile(ctx context.Context, id, name string) (io.ReadCloser, 
 
 // remoteFile reads a result file from another node, one piece at a time.
 type remoteFile struct {
-	ctx             context.Context
-	peers           *calls.Peers
-	node, job, name string
-	at, left        int64
-	data            []byte
+	ctx   context.Context
+	peers *calls.Peers
+	node  string
+	next  fileRequest
+	left  int64
+	data  []byte
 }
 
 // Read implements io.Reader.
@@ -185,15 +220,15 @@ func (f *remoteFile) Read(p []byte) (int, error) {
 		if f.left <= 0 {
 			return 0, io.EOF
 		}
-		data, err := askFile.Ask(f.ctx, f.peers, f.node, fileRequest{Job: f.job, Name: f.name, Offset: f.at})
+		data, err := askFile.Ask(f.ctx, f.peers, f.node, f.next)
 		if err != nil {
 			return 0, err
 		}
 		if len(data) == 0 {
-			return 0, fmt.Errorf("%s of %s on node %s ends %d bytes early: %w", f.name, f.job, f.node, f.left, io.ErrUnexpectedEOF)
+			return 0, fmt.Errorf("%s of %s on node %s ends %d bytes early: %w", f.next.Name, f.next.Job, f.node, f.left, io.ErrUnexpectedEOF)
 		}
 		f.data = data
-		f.at += int64(len(data))
+		f.next.Offset += int64(len(data))
 		f.left -= int64(len(data))
 	}
 	n := copy(p, f.data)

@@ -20,7 +20,7 @@ func (n *Node) serveCalls() {
 
 	askResult.Serve(n.peers, n.serveResult)
 	askFile.Serve(n.peers, n.serveFile)
-	askAdopt.Serve(n.peers, n.adopt)
+	askKeptResults.Serve(n.peers, n.exec.results.serveKept)
 	askDrain.Serve(n.peers, n.drainSelf)
 	askKnows.Serve(n.peers, n.knows)
 	askSpace.Serve(n.peers, n.space)

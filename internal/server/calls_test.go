@@ -15,7 +15,7 @@ func FuzzPeersHear(f *testing.F) {
 	f.Add(false, []byte(`{"id":1}`+"\n"+`"AAAA"`))
 	f.Add(true, []byte(strings.Repeat("[", 5000)))
 	f.Fuzz(func(t *testing.T, asks bool, data []byte) {
-		n := &Node{logLines: newLogBuffer(), store: store{t.TempDir()}, config: Config{Name: "a"}}
+		n := &Node{logLines: newLogBuffer(), store: store{dir: t.TempDir()}, config: Config{Name: "a"}}
 		n.bundleFiles.dir = n.store.dir
 		lose := func(string, []byte) error { return nil }
 		p := calls.NewPeers(t.Context(), "a", lose, slog.New(slog.DiscardHandler))

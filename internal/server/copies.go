@@ -29,6 +29,8 @@ import (
 // (copies_hold.go), or by a member that restores the part (fetching.go). A fetch can start only
 // once the part is written, and takes about as long as the writing. If members fetched their copies
 // too, a checkpoint of 12 MB would take 1.3 times as long, even over loopback.
+//
+// The results of a job are fetched like a part; see copies_results.go.
 
 const (
 	// answerWithin is how long a node works on an askPiece or askHold before it answers that it
@@ -43,7 +45,8 @@ const (
 	holdStallLimit = 30 * time.Second
 )
 
-// copies keeps and moves the copies of checkpoint parts outside the members of an epoch.
+// copies keeps and moves the copies of checkpoint parts outside the members of an epoch. It also
+// moves the copies of results.
 type copies struct {
 	// ctx ends when the node stops.
 	ctx     context.Context
@@ -61,6 +64,8 @@ type copies struct {
 	windingDown *atomic.Bool
 	catchUp     func(context.Context) error
 	commitTeam  func(context.Context, *team.Command) error
+	// wakeHistory has the history look at this node's results.
+	wakeHistory func()
 
 	started time.Time
 	// tidying is held while all copies of a job are removed.
@@ -69,8 +74,8 @@ type copies struct {
 	mu      sync.Mutex
 	choice  holders.Choice
 	streams map[string]*outflow
-	// pulls holds the latest copy that this node was asked to make, by job.
-	pulls map[string]*pull
+	// pulls holds the latest copy that this node was asked to make of each kind.
+	pulls map[pullKind]*pull
 }
 
 func newCopies(n *Node) *copies {
@@ -78,16 +83,19 @@ func newCopies(n *Node) *copies {
 		ctx: n.ctx, self: n.config.Name, control: n.config.Control, disk: n.config.disk,
 		store: n.store, log: n.log, exec: n.exec, machine: n.machine, nodes: &n.nodes, peers: n.peers,
 		drain: n.drain, windingDown: &n.windingDown, catchUp: n.catchUp, commitTeam: n.commitTeam,
-		started: time.Now(), streams: map[string]*outflow{}, pulls: map[string]*pull{},
+		started: time.Now(), streams: map[string]*outflow{}, pulls: map[pullKind]*pull{},
+		wakeHistory: func() { n.history.loop.Wake() },
 	}
 }
 
-// partID names a part of a checkpoint.
+// partID names a part of a checkpoint. With the number 0, it stands for the results of the job.
 type partID struct {
 	Job    string `json:"job"`
 	Number uint64 `json:"number"`
 	Part   int    `json:"part"`
 }
+
+func (id partID) isResults() bool { return id.Number == 0 }
 
 // listing says what a copy of a part consists of.
 type listing struct {
@@ -103,6 +111,8 @@ func (l *listing) own() checkpoint.Link { return l.Increments[len(l.Increments)-
 
 // content selects an increment of a copy, or the end of a recorded file, or else the listing.
 type content struct {
+	// Result is set for a file of results, and for the result, which is their listing.
+	Result    resultID         `json:"result,omitempty"`
 	Increment uint64           `json:"increment,omitempty"`
 	File      record.FileState `json:"file,omitzero"`
 	// Skip is the number of bytes of File that are not wanted.
@@ -135,7 +145,8 @@ type piece struct {
 type holdRequest struct {
 	partID
 	// From is the node from which to fetch the part.
-	From  string
+	From string
+	// Root is the part's root, or the resultID of results.
 	Root  string
 	Epoch uint64
 }
@@ -257,6 +268,10 @@ func (c *copies) place(ctx context.Context, nodes []control.Node, id partID, roo
 		}
 		if ctx.Err() != nil {
 			break
+		}
+		if id.isResults() {
+			c.log.Warn("a node cannot hold a copy of results", "job", id.Job, "holder", n.Name, "error", err)
+			continue
 		}
 		c.log.Warn("a node cannot hold a copy of a checkpoint", "job", id.Job, "checkpoint", id.Number, "holder", n.Name, "error", err)
 		c.mu.Lock()

@@ -106,6 +106,14 @@ type pull struct {
 	ended time.Time
 }
 
+// pullKind tells pulls apart that may run side by side.
+type pullKind struct {
+	job       string
+	isResults bool
+}
+
+func (q holdRequest) kind() pullKind { return pullKind{job: q.Job, isResults: q.isResults()} }
+
 // hold answers an order to hold a part.
 func (c *copies) hold(ctx context.Context, q holdRequest) (holdResponse, error) {
 	if !control.IsJobID(q.Job) {
@@ -113,26 +121,40 @@ func (c *copies) hold(ctx context.Context, q holdRequest) (holdResponse, error) 
 	}
 	job := c.exec.job(q.Job)
 	switch {
-	case c.drain.started() || c.windingDown.Load():
+	case c.isLeaving():
 		return holdResponse{}, api.Errorf(api.Conflict, "it is leaving")
 	case job == nil || job.Epoch < q.Epoch:
 		return holdResponse{}, api.Errorf(api.Unavailable, "it is behind the cluster's log")
-	case job.Epoch > q.Epoch || (job.Phase.Ended() && !hasCopies(job)):
+	case job.Epoch > q.Epoch || (job.Phase.Ended() && !hasCopies(job) && !q.isResults()):
 		return holdResponse{}, api.Errorf(api.Conflict, "epoch %d is over", q.Epoch)
 	}
 	p := c.pullFor(job, q)
-	if !wait.Within(ctx, answerWithin, p.done) || p.partID != q.partID {
+	if !wait.Within(ctx, answerWithin, p.done) || !p.serves(q) {
 		return holdResponse{Copied: p.copied.Load()}, nil
 	}
-	if p.err == nil {
-		return holdResponse{Done: true}, nil
+	if p.err != nil || q.isResults() { // only the pull of a part must be remembered, for hasPulledLately
+		c.forget(p)
 	}
+	switch {
+	case p.err != nil:
+		return holdResponse{}, api.Errorf(api.Conflict, "%v", p.err)
+	case c.isLeaving(): // its drain may have begun too early to pass this copy on
+		return holdResponse{}, api.Errorf(api.Conflict, "it is leaving")
+	}
+	return holdResponse{Done: true}, nil
+}
+
+func (c *copies) isLeaving() bool { return c.drain.started() || c.windingDown.Load() }
+
+// serves reports whether a pull makes the copy that an order asks for.
+func (p *pull) serves(q holdRequest) bool { return p.partID == q.partID && p.Root == q.Root }
+
+func (c *copies) forget(p *pull) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.pulls[q.Job] == p {
-		delete(c.pulls, q.Job)
+	if c.pulls[p.kind()] == p {
+		delete(c.pulls, p.kind())
 	}
-	return holdResponse{}, api.Errorf(api.Conflict, "%v", p.err)
 }
 
 // pullFor returns the pull that serves an order, or else another pull of the same job, for whose
@@ -140,40 +162,54 @@ func (c *copies) hold(ctx context.Context, q holdRequest) (holdResponse, error) 
 func (c *copies) pullFor(job *control.Job, q holdRequest) *pull {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	switch p := c.pulls[q.Job]; {
+	switch p := c.pulls[q.kind()]; {
 	case p == nil:
 	case !wait.IsClosed(p.done):
 		if p.Number < q.Number || p.Epoch < q.Epoch {
 			p.cancel()
 		}
 		return p
-	case p.partID != q.partID || time.Since(p.ended) >= holderPatience:
-	case p.err != nil || c.heldOf(q.Job).has(q.partID):
+	case !p.serves(q) || time.Since(p.ended) >= holderPatience:
+	case p.err != nil || c.has(q):
 		return p
 	}
 	ctx, cancel := context.WithCancel(c.ctx)
 	p := &pull{holdRequest: q, cancel: cancel, done: make(chan struct{})}
-	c.pulls[q.Job] = p
+	c.pulls[q.kind()] = p
 	c.exec.group.Go(func() {
 		defer close(p.done)
 		defer cancel()
+		defer func() { p.ended = time.Now() }()
+		if q.isResults() {
+			p.err = catchPanic("copying results", func() error { return c.pullResults(ctx, job, p) })
+			c.wakeHistory() // The job may have been deleted meanwhile.
+			return
+		}
 		p.err = catchPanic("copying a checkpoint", func() error { return c.pull(ctx, job, p) })
 		if errors.Is(p.err, errNoRoom) {
 			for _, path := range p.added {
 				_ = os.Remove(path) // removeStale tries again
 			}
 		}
-		p.ended = time.Now()
 		c.exec.noteAttempt(control.StoreAttempt{Job: job.ID, Member: p.From, Err: p.err})
 	})
 	return p
 }
 
-// stopPull ends the pull for a job, if there is one.
+// has reports whether this node holds the copy that an order asks for.
+func (c *copies) has(q holdRequest) bool {
+	if q.isResults() {
+		return c.store.has(resultRef{Job: q.Job, Result: resultID(q.Root)})
+	}
+	return c.heldOf(q.Job).has(q.partID)
+}
+
+// stopPull ends the pull of a part for a job, if there is one.
 func (c *copies) stopPull(job string) {
+	kind := pullKind{job: job}
 	c.mu.Lock()
-	p := c.pulls[job]
-	delete(c.pulls, job)
+	p := c.pulls[kind]
+	delete(c.pulls, kind)
 	c.mu.Unlock()
 	if p != nil {
 		p.cancel()

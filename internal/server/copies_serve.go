@@ -132,6 +132,9 @@ func (c *copies) nextPiece(ctx context.Context, q pieceRequest) (piece, error) {
 
 // write writes a content of this node's copy of a part.
 func (c *copies) write(w io.Writer, id partID, what content) error {
+	if id.isResults() {
+		return c.writeResults(w, id.Job, what)
+	}
 	held := c.heldOf(id.Job)
 	l, err := held.listing(id)
 	switch {

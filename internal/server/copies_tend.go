@@ -173,7 +173,7 @@ func (c *copies) removeStaleHeld(job *control.Job) error {
 func (c *copies) hasPulledLately(job string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	p := c.pulls[job]
+	p := c.pulls[pullKind{job: job}]
 	return p != nil && (!wait.IsClosed(p.done) || time.Since(p.ended) < holderPatience+proposeTimeout)
 }
 
@@ -191,9 +191,8 @@ func (c *copies) removeStaleStore(job *control.Job) error {
 			}
 		}
 	}
-	own, err := c.store.job(job.ID)
-	if err != nil || !c.isCurrent(job) {
-		return err
+	if !c.isCurrent(job) {
+		return nil
 	}
 	// A later epoch's recorder waits for this, as for an earlier recording.
 	removed := make(chan struct{})
@@ -203,7 +202,7 @@ func (c *copies) removeStaleStore(job *control.Job) error {
 	defer close(removed)
 	defer c.exec.recordings.CompareAndDelete(job.ID, removed)
 	return c.exec.withoutStore(job.ID, job.Epoch, func() error {
-		return errors.Join(os.RemoveAll(own), os.RemoveAll(filepath.Join(dir, mirrorDir)), os.RemoveAll(replica.DatabaseDir(dir)))
+		return errors.Join(c.store.removeOwn(job.ID), os.RemoveAll(filepath.Join(dir, mirrorDir)), os.RemoveAll(replica.DatabaseDir(dir)))
 	})
 }
 

@@ -166,7 +166,7 @@ func (n *Node) runDrain(ctx context.Context, remove bool) {
 		err = n.passOnBundles(limited)
 	}
 	if err == nil {
-		err = n.transferResults(ctx)
+		err = n.exec.results.passOn(ctx)
 	}
 	if err == nil && remove {
 		err = n.recordRemoval(ctx)

@@ -80,6 +80,8 @@ type executorHost struct {
 	job func(id string) *control.Job
 	// commitCommand appends a command to the Raft log.
 	commitCommand func(context.Context, control.Command) error
+	// results gives the results of jobs a second copy. It is nil in some tests.
+	results *resultCopies
 	// noteAttempt is Node.noteAttempt.
 	noteAttempt func(control.StoreAttempt)
 	// readLog is Node.readLog.

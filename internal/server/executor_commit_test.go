@@ -13,7 +13,7 @@ import (
 )
 
 func TestASlowCommitDoesNotKeepItsEpochInMemory(t *testing.T) {
-	e := &executor{executorHost: executorHost{self: "a", store: store{t.TempDir()}, log: slog.New(slog.DiscardHandler)}}
+	e := &executor{executorHost: executorHost{self: "a", store: store{dir: t.TempDir()}, log: slog.New(slog.DiscardHandler)}}
 	e.storage = nodeStorage{e: e}
 	// The commit waits until this store is closed.
 	previous := replica.New(t.TempDir(), "job-1", checkpoint.Options{}, e.log, nil)

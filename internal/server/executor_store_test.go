@@ -11,7 +11,7 @@ import (
 
 // The next job may start just as the checkpoints of the last are removed.
 func TestCheckpointsAreRemovedAfterTheirStoreIsClosed(t *testing.T) {
-	e := &executor{executorHost: executorHost{self: "a", store: store{t.TempDir()}, log: slog.New(slog.DiscardHandler)}}
+	e := &executor{executorHost: executorHost{self: "a", store: store{dir: t.TempDir()}, log: slog.New(slog.DiscardHandler)}}
 	first := e.replicaStoreFor(&control.Job{ID: "job-1", Epoch: 1})
 	if _, err := first.Open(); err != nil {
 		t.Fatal(err)

@@ -87,7 +87,7 @@ func TestEpochEndsWhilePartsAreFetched(t *testing.T) {
 	told, inputs := &notes{}, make(chan control.Input, 1000)
 	data := packed(t, path)
 	e := &executor{executorHost: executorHost{
-		models: append(models.All(), probe()), self: "a", workers: 1, store: store{t.TempDir()}, log: slog.New(slog.NewTextHandler(told, &slog.HandlerOptions{Level: slog.LevelWarn})),
+		models: append(models.All(), probe()), self: "a", workers: 1, store: store{dir: t.TempDir()}, log: slog.New(slog.NewTextHandler(told, &slog.HandlerOptions{Level: slog.LevelWarn})),
 		input: func(in control.Input) { inputs <- in }, wake: func() {}, full: func() bool { return false },
 		room:    func(ctx context.Context, _ string) error { return ctx.Err() },
 		runName: n.exec.runName, archive: newLazyArchive(where, ArchiveTiming{}),

@@ -3,6 +3,7 @@ package server
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -60,12 +61,17 @@ func (n *Node) tidy() {
 	})
 }
 
+// errLeftToRecorder says that this node keeps its copy of results until their recorder has put them
+// into the archive.
+var errLeftToRecorder = errors.New("the recorder has yet to archive the results")
+
 // catchUp archives or removes the results of every ended job. It returns the first error, and logs
 // that error unless it repeats the previous one.
 func (h *history) catchUp(previous error) error {
 	n := h.node
 	state := n.machine.state.Load()
 	ids, first := n.store.jobs()
+	var awaited error
 	for _, id := range ids {
 		job := state.Job(id)
 		if !wasAssigned(id, state) || (job != nil && !job.Phase.Ended()) {
@@ -79,14 +85,16 @@ func (h *history) catchUp(previous error) error {
 			delete(h.settled, id)
 			err = n.store.remove(id)
 		}
-		if err != nil {
+		if errors.Is(err, errLeftToRecorder) {
+			awaited = err
+		} else if err != nil {
 			first = cmp.Or(first, fmt.Errorf("%s: %w", id, err))
 		}
 	}
 	if first != nil && (previous == nil || previous.Error() != first.Error()) {
 		n.log.Warn("results cannot be archived or removed; the node keeps them and will retry", "error", first)
 	}
-	return first
+	return cmp.Or(first, awaited)
 }
 
 // archive copies the results of a job that has ended, if this node has them and the archive does
@@ -96,40 +104,37 @@ func (h *history) archive(id string, job *control.Job) error {
 	if n.exec.archive == nil || n.config.disposable != nil { // ranks deliver their results themselves
 		return nil
 	}
-	var logged *result
-	if job != nil {
-		logged = n.ended.describe(job).result
-	}
-	if logged.is(h.settled[id]) {
-		return nil
-	}
-	own, err := n.store.load(id)
+	from, own, err := h.unsettled(id, job)
 	if own == nil || own.is(h.settled[id]) {
 		return err
-	}
-	if job != nil && !own.is(logged) {
-		h.settled[id] = own // the job has ended with the result of another attempt
-		return nil
 	}
 	record, err := n.archivedRecord(n.ctx, id)
 	if err != nil {
 		return err
 	}
-	if record != nil && (job == nil || own.is(record.Result)) {
+	if record != nil && job == nil {
+		return nil
+	}
+	isArchived := record != nil && own.is(record.Result)
+	if isArchived && record.Job.EndOrder == job.EndOrder {
 		h.settled[id] = own
 		return nil
 	}
-	if job == nil {
-		if job, err = forgottenJob(id, own); err != nil {
+	if h.isAtRecorder(id, own) {
+		return errLeftToRecorder
+	}
+	if job == nil { // it was deleted while this node or the archive was down
+		job = &control.Job{ID: id}
+		if err := endByResult(job, own); err != nil {
 			return err
 		}
 	}
-	recorded := *job // the record outlasts the time for which the job is kept
-	recorded.Team.KeptUntil = 0
-	recorded.Team.EndedAt = 0
-	recorded.Team.Promised = 0
-	recorded.Rows = nil
-	if err := n.putResults(n.ctx, recorded, own); err != nil {
+	if isArchived { // by archiveBeforeEnd
+		err = n.putRecord(n.ctx, *job, own, record.Hashes)
+	} else {
+		err = n.putResults(n.ctx, from, *job, own)
+	}
+	if err != nil {
 		return err
 	}
 	h.settled[id] = own
@@ -137,10 +142,33 @@ func (h *history) archive(id string, job *control.Job) error {
 	return nil
 }
 
-// forgottenJob describes a job by its result alone. The cluster has forgotten the job while this
-// node or the archive was down.
-func forgottenJob(id string, r *result) (job *control.Job, err error) {
-	job = &control.Job{ID: id, Phase: control.Done}
+// unsettled returns this node's result of a job that has ended, and the store that has it. The result
+// is nil if this node has none, or knows that the archive has it.
+func (h *history) unsettled(id string, job *control.Job) (store, *result, error) {
+	n := h.node
+	if job == nil {
+		return n.store.newest(id)
+	}
+	logged := n.ended.describe(job).result
+	if !logged.hasFiles() || logged.is(h.settled[id]) {
+		return store{}, nil, nil
+	}
+	return n.store.find(resultRef{Job: id, Result: logged.id()})
+}
+
+// isAtRecorder reports whether another node has recorded a result, is running and still has it.
+func (h *history) isAtRecorder(id string, r *result) bool {
+	n := h.node
+	if r.Recorder == n.config.Name || !n.nodes.isAlive(r.Recorder) {
+		return false
+	}
+	_, err := backend{n}.resultAt(n.ctx, r.Recorder, id, r)
+	return err == nil
+}
+
+// endByResult gives a job the end that its result alone suggests.
+func endByResult(job *control.Job, r *result) (err error) {
+	job.Phase = control.Done
 	job.Spec.Sweep = r.Sweep != api.SweepProgress{}
 	switch {
 	case r.Sweep.Left > 0:
@@ -150,5 +178,5 @@ func forgottenJob(id string, r *result) (job *control.Job, err error) {
 		job.Reason = "the reason was not kept"
 	}
 	job.Result, err = json.Marshal(r)
-	return job, err
+	return err
 }

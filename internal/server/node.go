@@ -34,7 +34,7 @@ import (
 )
 
 // Protocol is the version of the protocol between nodes. Nodes with another version are refused.
-const Protocol = 24
+const Protocol = 25
 
 // Node is a node of a cluster. Its methods may be called from any goroutine.
 type Node struct {
@@ -72,8 +72,6 @@ type Node struct {
 	views          views
 	gates          gates
 	ended          endedJobs
-	// adopting is held while results are copied from another node.
-	adopting sync.Mutex
 	// unwatch stops watchDisk.
 	unwatch func()
 	// windingDown is set once the node has been asked to stop.
@@ -93,7 +91,7 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 		return nil, err
 	}
 	c.followParent()
-	n := &Node{config: c, logLines: newLogBuffer(), store: store{c.Dir}, drain: newDrain()}
+	n := &Node{config: c, logLines: newLogBuffer(), store: store{dir: c.Dir}, drain: newDrain()}
 	n.bundleFiles.dir = filepath.Join(c.Dir, bundlesDir)
 	n.log = slog.New(&bufferHandler{logLines: n.logLines, level: c.Level, also: c.Log})
 	for _, warning := range c.warnings {
@@ -234,6 +232,7 @@ func (n *Node) wireComponents(boot string, late *lateLinks) {
 	})
 	n.exec.bundle = n.bundle
 	n.exec.copies = newCopies(n)
+	n.exec.results = newResultCopies(n)
 	host := n.sweepHost()
 	n.sweeper = sweeps.NewDriver(n.ctx, host)
 	n.sweepWorkers = sweeps.NewWorkers(n.ctx, host)
@@ -255,6 +254,7 @@ func (n *Node) startServing(listener net.Listener) {
 	n.group.Go(n.expireEnded)
 	n.group.Go(n.tendBundles)
 	n.group.Go(n.exec.copies.tend)
+	n.group.Go(n.exec.results.tend)
 	n.group.Go(n.watchModels)
 	n.group.Go(n.watchMemory)
 	n.group.Go(n.sweeper.Run)

@@ -174,7 +174,7 @@ func diagnoseEnd(job *control.Job) (d diagnosis.Diagnosis) {
 	if r != nil {
 		d = r.Diagnosis
 	}
-	// Only forgottenJob gives a sweep results and a reason but no cause. It cannot tell a stop.
+	// Only endByResult gives a sweep results and a reason but no cause. It cannot tell a stop.
 	isForgotten := job.Spec.Sweep && r != nil && job.Cause == ""
 	if job.Phase == control.Done && job.Reason != "" && !isForgotten {
 		d.Cause = diagnosis.Stopped

@@ -63,8 +63,8 @@ func TestStopText(t *testing.T) {
 }
 
 func TestAnEndedJobHasACauseWhateverItsReasonSays(t *testing.T) {
-	forgotten, err := forgottenJob("job-1", &result{Sweep: api.SweepProgress{Left: 1}})
-	must(t, err)
+	forgotten := &control.Job{ID: "job-1"}
+	must(t, endByResult(forgotten, &result{Sweep: api.SweepProgress{Left: 1}}))
 	for job, want := range map[*control.Job]diagnosis.Cause{
 		{Phase: control.Done}:                                                 "",
 		{Phase: control.Done, Reason: "halted"}:                               diagnosis.Stopped,

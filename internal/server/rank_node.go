@@ -1,7 +1,6 @@
 package server
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -148,11 +147,13 @@ func (n rankNode) HasResults(ctx context.Context, job *control.Job) (bool, error
 	if logged == nil {
 		return false, err
 	}
-	holder := cmp.Or(n.holder(ctx, job.ID, logged), logged.Recorder)
-	if !n.nodes.isAlive(holder) {
+	if holder, _ := n.holder(ctx, job.ID, logged); holder != "" {
+		return true, nil
+	}
+	if !n.nodes.isAlive(logged.Recorder) {
 		return false, nil
 	}
-	_, err = n.resultAt(ctx, holder, job.ID)
+	_, err = n.resultAt(ctx, logged.Recorder, job.ID, logged)
 	if hasKind(err, api.NotFound) {
 		return false, nil
 	}

@@ -231,7 +231,9 @@ func (r *recording) run() {
 	r.close()
 	r.save.refuseSave(errRecordingOver)
 	if err == nil {
-		r.input(control.Recording{Epoch: r.task.job.Epoch, Result: data})
+		if r.results == nil || r.results.secure(r.task.ctx, r.task.job, data) == nil {
+			r.input(control.Recording{Epoch: r.task.job.Epoch, Result: data})
+		}
 		return
 	}
 	err = errors.Join(err, r.recorder.Close()) // another epoch may continue the files

@@ -100,7 +100,7 @@ func (b backend) checkResume(
 
 // needsFilesRewritten reports whether neither a live node nor the archive has a job's files.
 func (b backend) needsFilesRewritten(ctx context.Context, id string) bool {
-	_, _, err := b.locateResults(ctx, id)
+	_, err := b.locateResults(ctx, id)
 	return errors.As(err, new(rewritable))
 }
 

@@ -722,7 +722,7 @@ func TestMetrics(t *testing.T) {
 
 // Pruning removes the results of forgotten jobs, and nothing else.
 func TestPrune(t *testing.T) {
-	s := store{t.TempDir()}
+	s := store{dir: t.TempDir()}
 	for _, name := range []string{"job-1", "job-2", "job-3", "job-07", "notes"} {
 		if err := os.MkdirAll(filepath.Join(s.dir, "jobs", name, filesDir), 0o700); err != nil {
 			t.Fatal(err)
@@ -748,7 +748,7 @@ func TestPrune(t *testing.T) {
 
 // No name from the network can open a file that the job's result does not list.
 func TestStoreOpensWhatIsListed(t *testing.T) {
-	s := store{t.TempDir()}
+	s := store{dir: t.TempDir()}
 	dir, err := s.create("job-1")
 	if err != nil {
 		t.Fatal(err)

@@ -24,7 +24,11 @@ import (
 
 // store holds job results on disk. DIR/jobs/JOB/files has the files that a run in one process would
 // leave in its output directory, and DIR/jobs/JOB/result.json describes them.
-type store struct{ dir string }
+type store struct {
+	dir string
+	// copyID is empty except in a store from copyOf.
+	copyID resultID
+}
 
 // result describes a job that has ended. It is stored on disk and in the Raft log.
 type result struct {
@@ -68,27 +72,31 @@ func (s store) job(id string) (string, error) {
 	if !control.IsJobID(id) {
 		return "", fmt.Errorf("%q is not a job ID, such as job-1", id)
 	}
-	return filepath.Join(s.dir, "jobs", id), nil
+	dir := filepath.Join(s.dir, "jobs", id)
+	if s.copyID == "" {
+		return dir, nil
+	}
+	return filepath.Join(dir, copyPrefix+string(s.copyID)), s.copyID.check()
 }
 
 // filesOf returns the subdirectory of a job's directory that holds its result files.
 func filesOf(dir string) string { return filepath.Join(dir, filesDir) }
 
-// create makes an empty directory for a job's files. It first removes all that is stored for the
-// job, which is left over from an earlier cluster or attempt.
+// create makes an empty directory for a job's files. It first removes what this node has written
+// for the job, which is left over from an earlier cluster or attempt.
 func (s store) create(id string) (files string, err error) {
 	dir, err := s.job(id)
 	if err != nil {
 		return "", err
 	}
-	if err := os.RemoveAll(dir); err != nil {
+	if err := s.removeOwn(id); err != nil {
 		return "", err
 	}
 	files = filesOf(dir)
 	return files, os.MkdirAll(files, 0o700)
 }
 
-// remove deletes a job's results.
+// remove deletes a job's results, with all copies.
 func (s store) remove(id string) error {
 	dir, err := s.job(id)
 	if err != nil {

@@ -32,9 +32,7 @@ func (n *Node) sweepHost() *sweeps.Host {
 		While:   n.while,
 		CatchUp: n.catchUp,
 		Commit:  n.commitCommand,
-		End: func(ctx context.Context, end *control.End) error {
-			return n.commitCommand(ctx, control.Command{End: n.withOutcome(end)})
-		},
+		End:     n.endSweep,
 
 		Peers:      n.peers,
 		Nodes:      n.nodes.all,
@@ -75,6 +73,16 @@ func (n *Node) finishSweep(job string, o sweeps.Outcome) ([]byte, error) {
 		return nil, err
 	}
 	return json.Marshal(res)
+}
+
+// endSweep is sweeps.Host.End.
+func (n *Node) endSweep(ctx context.Context, end *control.End) error {
+	if job := n.machine.state.Load().Job(end.Job); job != nil {
+		if err := n.exec.results.secure(ctx, job, end.Result); err != nil {
+			return err
+		}
+	}
+	return n.commitCommand(ctx, control.Command{End: n.withOutcome(end)})
 }
 
 // submitSweep checks a sweep and adds it to the queue.

@@ -1,5 +1,5 @@
-// Package holders decides which nodes hold the copies of checkpoint parts that no second member
-// holds. It is pure, so that packages server and chaos decide alike.
+// Package holders decides which nodes hold the copies of results, and of the checkpoint parts that
+// no second member holds. It is pure, so that packages server and chaos decide alike.
 package holders
 
 import (
@@ -55,6 +55,21 @@ func (c *Choice) Further(job *control.Job, part int, self string, nodes []contro
 	})
 	return list[:min(len(list), MostTried)]
 }
+
+// ForResults returns the nodes that self should ask in turn to hold the results of a job. Unlike a
+// checkpoint, results have no successor, so unhealthy nodes are asked too, after all others.
+func (c *Choice) ForResults(self string, nodes []control.Node, now time.Duration) []control.Node {
+	list := c.willing(self, nodes, now)
+	for _, n := range nodes {
+		if n.Name != self && Stays(n) && find(list, n.Name).Name == "" {
+			list = append(list, n)
+		}
+	}
+	return list
+}
+
+// Stays reports whether a node is running, and is not about to take its copies away.
+func Stays(n control.Node) bool { return n.Alive && !n.Leaving && !n.Draining }
 
 // willing returns the healthy nodes that self reaches. Workers come first, since the job could
 // continue on them without a transfer. The order starts after self, which spreads the copies.

@@ -42,7 +42,7 @@ type Host struct {
 	CatchUp func(context.Context) error
 	// Commit appends a command to the Raft log.
 	Commit func(context.Context, control.Command) error
-	// End is Commit for the end of a job.
+	// End is Commit for the end of a job. It first gives the results a second copy.
 	End func(context.Context, *control.End) error
 
 	Peers *calls.Peers
