@@ -31,8 +31,8 @@ type PruneRequest struct {
 }
 
 // Prune removes the work of other programs from the place of a job, as turns.Prune decides, and the
-// executables of earlier programs. With onlyShow it removes nothing. The ranks of the job itself may
-// be running.
+// executables that neither the remaining work nor the results need. With onlyShow it removes nothing.
+// The ranks of the job itself may be running.
 func (c *Client) Prune(ctx context.Context, j *Job, named []string, onlyShow bool) (p Pruned, _ error) {
 	err := c.withTransferPod(ctx, j.place, func(t transfer) error {
 		var stored *Stored

@@ -59,7 +59,7 @@ func (s *server) prune(ctx context.Context, where, request string, w io.Writer) 
 		s.locked(func() { p.Pruning, err = turns.Prune(s.held, nil, r.Named) })
 	}
 	if err == nil {
-		p.Programs, err = tablestore.PrunePrograms(ctx, where, r.Pinned, r.OnlyShow)
+		p.Programs, err = tablestore.PrunePrograms(ctx, where, r.Pinned, p.Pruning, r.OnlyShow)
 	}
 	if err != nil {
 		return err

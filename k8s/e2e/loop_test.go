@@ -89,8 +89,8 @@ func TestRunEditForkAndAddReplications(t *testing.T) {
 	again := s.k8sRun(base)
 	s.wantTakings(again, 5)
 	again.said("does not use", "--resume=", "k8s prune day")
-	s.call("delete", "day", "--dry-run").ends(0, "would delete 2 executables")
-	s.call("prune", "day").ends(0, " removed\n", "removed 1 earlier executable")
+	s.call("delete", "day", "--dry-run").ends(0, "would delete 3 executables")
+	s.call("prune", "day").ends(0, " removed\n", "removed 2 earlier executables")
 	if list := s.simnode("k8s", "list", "--claim", "store", "-o", "json"); !strings.Contains(list, `"programs"`) {
 		t.Errorf("the list lacks the programs:\n%s", list)
 	}
@@ -129,8 +129,8 @@ func TestRunEditForkAndAddReplications(t *testing.T) {
 	s.editWhileItRuns()
 }
 
-// crashAfterAnEdit checks that a program which crashes costs neither the results nor the run of the
-// finished one. It takes the edit back.
+// crashAfterAnEdit checks that a program which crashes costs neither the results, nor the run, nor
+// the executable of the finished one. It takes the edit back.
 func (s *shop) crashAfterAnEdit(flags string) {
 	s.edit("t.Takings += surcharge", `panic("a mistake")`)
 	crashed := s.k8sRun(flags)
@@ -138,7 +138,8 @@ func (s *shop) crashAfterAnEdit(flags string) {
 		s.Fatalf("the edit ends with %v, or advises --fresh", crashed.err)
 	}
 	crashed.said("k8s results day", "the program was build ")
-	s.call("prune", "day").ends(0, "no newer program has finished", "removed 1 earlier executable")
+	s.call("prune", "day").ends(0, "no newer program has finished")
+	s.call("delete", "day", "--dry-run").ends(0, "would delete 2 executables")
 	s.call("results", "day", "--out", s.TempDir()).ends(1, "the last job that finished", "takings", "a mistake")
 	s.edit(`panic("a mistake")`, "t.Takings += surcharge")
 }

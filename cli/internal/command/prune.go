@@ -2,6 +2,8 @@ package command
 
 import (
 	"context"
+	"errors"
+	"io/fs"
 	"os"
 	"slices"
 	"strings"
@@ -66,8 +68,12 @@ func CheckBuilds(args []string) error {
 func Prune(ctx context.Context, where string, named []string, onlyShow bool) (none turns.Pruning, _ error) {
 	noWork := diagnosis.NothingStored.Wrap(usage.Errorf("%s has no work of a sweep or of ranks: specify "+
 		"the --out of a sweep, or the --archive of ranks", archive.Shown(where)))
-	if info, err := os.Stat(where); !archive.IsURL(where) && (err != nil || !info.IsDir()) {
+	switch info, err := os.Stat(where); {
+	case archive.IsURL(where):
+	case errors.Is(err, fs.ErrNotExist), err == nil && !info.IsDir():
 		return none, noWork
+	case err != nil:
+		return none, err
 	}
 	a, err := archive.Open(ctx, where)
 	if err != nil {

@@ -131,6 +131,17 @@ func TestPruningKeepsAFinishedRunUntilAnEditHasFinished(t *testing.T) {
 	}
 
 	edited.says(false, Done, "run submitted", rank...)
+	// An edit that fails in its results leaves a closing checkpoint, but no final ending.
+	ending, aside := filepath.Join(store, "ranks", "ended", "finished"), filepath.Join(dir, "ending")
+	if err := os.Rename(ending, aside); err != nil {
+		t.Fatal(err)
+	}
+	if table := succeeds(t, "prune", store); !strings.Contains(table, "has finished in place of "+version.Build()) {
+		t.Errorf("the finished run is not kept after an edit without results:\n%s", table)
+	}
+	if err := os.Rename(aside, ending); err != nil {
+		t.Fatal(err)
+	}
 	if table := succeeds(t, "prune", store); !regexp.MustCompile(version.Build() + ".* removed").MatchString(table) {
 		t.Errorf("the replaced run is not removed:\n%s", table)
 	}

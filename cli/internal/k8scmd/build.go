@@ -166,15 +166,16 @@ func (e *env) addProgram(
 		}
 		hash := stored.Hash(executable)
 		hashes[arch] = hash
+		build := version.BuildOf(executable)
 		upload.Files = append(upload.Files, tablestore.SharedFile{
 			What:   fmt.Sprintf("the program %s for %s", b.name, arch),
-			SHA256: hash, Bytes: int64(len(executable)), Program: true,
+			SHA256: hash, Bytes: int64(len(executable)), Program: true, Build: build,
 			Write: func(w io.Writer) error {
 				_, err := w.Write(executable)
 				return err
 			},
 		})
-		e.builds = append(e.builds, version.BuildOf(executable))
+		e.builds = append(e.builds, build)
 	}
 	builds := strings.Join(e.program().Builds, ",")
 	r.Values["program"] = map[string]any{"name": b.name, "sha256": hashes, "builds": builds}

@@ -20,8 +20,8 @@ func (e *env) k8sPruneCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "prune NAME [BUILD...] [flags]",
 		Short: "Remove the work of earlier programs from the store of a job on Kubernetes",
-		Long: command.PruneHelp + "\nThe executables of earlier programs go too, unless another study uses them. A run may go on " +
-			"meanwhile, but a sweep\nmust have ended or be stopped.\n\n" + k8sGoneHelp + k8sCodes,
+		Long: command.PruneHelp + "\nThe executable of an earlier program goes with its work, unless it has computed the results " +
+			"or another study\nuses it. A run may go on meanwhile, but a sweep must have ended or be stopped.\n\n" + k8sGoneHelp + k8sCodes,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				return oneRelease(cmd, args)
@@ -90,6 +90,6 @@ func pruneStudy(ctx context.Context, where, request string) (p client.Pruned, er
 	if err != nil {
 		return p, err
 	}
-	p.Programs, err = tablestore.PrunePrograms(ctx, where, r.Pinned, r.OnlyShow)
+	p.Programs, err = tablestore.PrunePrograms(ctx, where, r.Pinned, p.Pruning, r.OnlyShow)
 	return p, err
 }

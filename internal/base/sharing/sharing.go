@@ -28,8 +28,11 @@ type Note struct {
 	// Depth is the number of elements in the study's path. A store can therefore be moved. It is 0
 	// for a study that has a shared place of its own.
 	Depth int `json:"depth"`
-	// Program is set for an executable, which the study needs only until it has another.
+	// Program is set for an executable, which the study needs only while it runs it, or has its work
+	// or its results.
 	Program bool `json:"program,omitempty"`
+	// Build is the version.Build of that executable. Releases up to 1.4 leave it empty.
+	Build string `json:"build,omitempty"`
 	// Source is the path of a table on the machine that asked for it.
 	Source string `json:"source,omitempty"`
 	// Written is when the study last asked for the file.

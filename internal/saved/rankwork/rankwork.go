@@ -83,8 +83,9 @@ func (l *Listing) addRun(ctx context.Context, a *archive.Archive, name string) e
 	}
 	sizes, err := a.List(ctx, name)
 	w := saved.WorkOf(name, m)
+	// Only an ending shows that a run has finished. After its closing checkpoint, a program may still
+	// fail to compute the results, and those of the program before then stay.
 	w.Runs = []turns.Run{{Scenario: m.Scenario}}
-	w.IsFinished = m.Closing
 	for _, size := range sizes {
 		w.Bytes += size
 	}
@@ -115,7 +116,7 @@ func NewestManifest(ctx context.Context, a *archive.Archive, name string) (*chec
 func (l *Listing) addEnding(ctx context.Context, a *archive.Archive) error {
 	var data bytes.Buffer
 	err := a.Get(ctx, EndingsDir+"/"+Finished, &data)
-	if errors.As(err, new(*archive.DamageError)) { // the run has not finished
+	if archive.IsMissing(err) { // the run has not finished
 		return nil
 	}
 	var ending Ending

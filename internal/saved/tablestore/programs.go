@@ -2,12 +2,11 @@ package tablestore
 
 import (
 	"context"
-	"maps"
 	"path"
 	"slices"
-	"time"
 
 	"github.com/simnode/simnode/internal/archive"
+	"github.com/simnode/simnode/internal/archive/turns"
 	"github.com/simnode/simnode/internal/base/sharing"
 )
 
@@ -117,28 +116,32 @@ func sharedSizes(ctx context.Context, where, study string, alone bool) (map[stri
 	return sizes, err
 }
 
-// PrunePrograms makes the study at a place give up its earlier executables, and removes those that
-// no other study uses. The study keeps the executables whose hashes are pinned, and those that it
-// has asked for last, whose Job may be yet to come. With onlyShow, PrunePrograms only measures.
-func PrunePrograms(ctx context.Context, where string, pinned []string, onlyShow bool) (removed Amount, _ error) {
-	earlier, err := readNotes(ctx, where)
+// PrunePrograms makes the study at a place give up the executables that it no longer needs after a
+// pruning of its work, and removes those that no other study uses. The study also keeps the
+// executables whose hashes are pinned. With onlyShow, PrunePrograms only measures.
+func PrunePrograms(
+	ctx context.Context, where string, pinned []string, after turns.Pruning, onlyShow bool,
+) (removed Amount, _ error) {
+	isPinned := func(hash string, _ sharing.Note) bool { return slices.Contains(pinned, hash) }
+	earlier, err := unneededPrograms(ctx, where, after, isPinned)
 	if err != nil {
 		return removed, err
 	}
-	var last time.Time
-	for _, note := range earlier {
-		if note.Program && note.Written.After(last) {
-			last = note.Written
-		}
-	}
-	maps.DeleteFunc(earlier, func(hash string, note sharing.Note) bool {
-		return !note.Program || note.Written.Equal(last) || slices.Contains(pinned, hash)
-	})
 	alone, err := earlier.measure(ctx, where, true)
 	if err != nil || onlyShow || len(earlier) == 0 {
 		return alone.Programs, err
 	}
 	return alone.Programs, earlier.giveUp(ctx, where)
+}
+
+// remove removes the notes from the study whose place is open.
+func (n notes) remove(ctx context.Context, place *archive.Archive) error {
+	for hash := range n {
+		if err := place.Delete(ctx, sharing.Notes+"/"+hash); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // giveUp removes the notes from the study at a place, and then the files that no study uses.
@@ -148,10 +151,8 @@ func (n notes) giveUp(ctx context.Context, where string) error {
 		return err
 	}
 	defer place.Close()
-	for hash := range n {
-		if err := place.Delete(ctx, sharing.Notes+"/"+hash); err != nil {
-			return err
-		}
+	if err := n.remove(ctx, place); err != nil {
+		return err
 	}
 	for _, leading := range n.depths() {
 		shared, _ := leading.Locate(where)

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/archive"
+	"github.com/simnode/simnode/internal/archive/turns"
 	"github.com/simnode/simnode/internal/base/sharing"
 	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/scenario"
@@ -52,8 +53,11 @@ type SharedFile struct {
 	What   string `json:"-"`
 	SHA256 string `json:"sha256"`
 	Bytes  int64  `json:"bytes"`
-	// Program is set for an executable. A study gives up its earlier programs when it gets new ones.
+	// Program is set for an executable. When a study gets a new one, it gives up the earlier ones of
+	// which it has neither work nor results.
 	Program bool `json:"program,omitempty"`
+	// Build is the version.Build of an executable.
+	Build string `json:"build,omitempty"`
 	// Source is the path of a table on this machine, where a fetch of results looks for it.
 	Source string `json:"source,omitempty"`
 	// Write writes the content. It is called only if the store lacks the file.
@@ -144,7 +148,7 @@ func use(ctx context.Context, where string, n Needs) (missing []string, err erro
 	return missing, nil
 }
 
-// writeNotes writes a study's notes, and removes those of the programs that it has replaced.
+// writeNotes writes a study's notes, and removes those of the programs that it no longer needs.
 func writeNotes(ctx context.Context, where string, n Needs) error {
 	place, err := archive.OpenResults(ctx, where)
 	if err != nil {
@@ -159,7 +163,7 @@ func writeNotes(ctx context.Context, where string, n Needs) error {
 		}
 		hasProgram = hasProgram || f.Program
 		note, err := json.Marshal(sharing.Note{
-			Depth: n.Depth, Program: f.Program, Source: f.Source, Written: now,
+			Depth: n.Depth, Program: f.Program, Build: f.Build, Source: f.Source, Written: now,
 		})
 		if err == nil {
 			err = put(ctx, place, sharing.Notes+"/"+f.SHA256, note)
@@ -171,15 +175,10 @@ func writeNotes(ctx context.Context, where string, n Needs) error {
 	if !hasProgram {
 		return nil
 	}
-	notes, err := place.List(ctx, sharing.Notes)
-	for hash := range notes {
-		key := sharing.Notes + "/" + hash
-		note, unread := readNote(ctx, place, key)
-		if err == nil && unread == nil && note.Program && time.Since(note.Written) > keepPrograms {
-			err = place.Delete(ctx, key)
-		}
-	}
-	return err
+	isLate := func(_ string, note sharing.Note) bool { return now.Sub(note.Written) <= keepPrograms }
+	// If the store cannot tell, all programs stay until the next upload, and this one can go on.
+	unneeded, _ := unneededPrograms(ctx, where, turns.Pruning{}, isLate)
+	return unneeded.remove(ctx, place)
 }
 
 // readNote reads a note of the study whose place is open.
