@@ -35,8 +35,19 @@ type Store struct {
 }
 
 // Open returns the place for results with the named files: where, or its folder written.Aside if
-// they are less complete than the results there.
+// they are less complete than the results there. It keeps the recorded inputs of those results.
 func Open(ctx context.Context, where string, extent written.Extent, names []string) (*Store, error) {
+	s, err := choosePlace(ctx, where, extent, names)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.keepInputs(ctx, names); err != nil {
+		return nil, errors.Join(err, s.Close())
+	}
+	return s, nil
+}
+
+func choosePlace(ctx context.Context, where string, extent written.Extent, names []string) (*Store, error) {
 	s, earlier, err := open(ctx, where, names)
 	if err != nil || extent >= earlier {
 		return s, err
