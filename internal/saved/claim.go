@@ -68,8 +68,20 @@ func (c Claimant) discardsRunOf(dir, owner string) bool {
 	if !c.StartsOver {
 		return false
 	}
-	d := writerOf(dir, c.Data)
-	return isSameDir(c.Data, owner) || (d != nil && !d.Finished())
+	if d := writerOf(dir, c.Data); d != nil {
+		return !d.Finished()
+	}
+	return isSameDir(c.Data, owner) && holdsRemains(c.Data)
+}
+
+// holdsRemains reports whether a directory has a run that is damaged, or half discarded. If it is
+// missing or has an intact run, the run that was there before may have moved.
+func holdsRemains(data string) bool {
+	if _, err := os.Stat(data); err != nil {
+		return false
+	}
+	d, err := Open(data, false)
+	return err != nil || d.Close() != nil
 }
 
 // ClaimOutput records that a locked output directory belongs to the run directory data, which may be
