@@ -183,7 +183,8 @@ func (q *sequence) improvise() {
 
 // mistype adds a mistake to some commands.
 func (q *sequence) mistype(in *intent) {
-	if !q.oneIn(5) {
+	// A run that records nothing ignores its --out.
+	if !q.oneIn(5) || slices.Contains(in.args, "off") {
 		return
 	}
 	mistakes := [][]string{{"--set", "params.nosuch=1"}, {"--end", "soon"}, {"--nosuch"}}
@@ -267,6 +268,7 @@ func (q *sequence) resume() {
 		return
 	}
 	r := q.owed.runs[data]
+	earlierOut := r.out
 	name := q.nameOf(data)
 	in := intent{mayBeRefused: !r.isStopped || q.isTaken(r.out, name)}
 	in.args = append([]string{"resume", name}, r.live...)
@@ -283,9 +285,14 @@ func (q *sequence) resume() {
 		r.out = out
 	}
 	in.outage = q.drawOutage()
-	if o := q.perform(in); o.code != command.BadUsage {
-		q.conclude(name, r, o)
+	o := q.perform(in)
+	if o.code == command.BadUsage {
+		return
 	}
+	if r.out != earlierOut { // A copy of the run directory may still need the files there.
+		q.owed.doubts[q.pathOf(earlierOut)] = true
+	}
+	q.conclude(name, r, o)
 }
 
 func (q *sequence) sweepToDirectory() { q.sweep(q.drawOut()) }
