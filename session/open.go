@@ -260,6 +260,11 @@ func (w *workspace) resume(ctx context.Context, s start, given *plan.Plan) error
 	}
 	// A restart with the same command must not fail because the archive is down.
 	needsArchive := w.Checkpoints.Archive != "" && (given == nil || w.policy.Archive != knownArchive)
+	if needsArchive {
+		if err := saved.CheckArchive(ctx, w.policy.Archive); err != nil {
+			return err
+		}
+	}
 	return w.beginResume(ctx, s, how, needsArchive)
 }
 
