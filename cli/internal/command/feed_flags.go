@@ -74,12 +74,15 @@ type LiveLines struct {
 }
 
 // check refuses a run that does not suit a line. It is called before the run touches any file.
-func (l *LiveLines) check(p *session.Plan, mayResume bool) error {
+func (l *LiveLines) check(p *session.Plan, f *RunFlags) error {
 	if len(l.list) == 0 {
 		return nil
 	}
-	run := feed.Planned{Description: participant.Describe(p.Program), MayResume: mayResume, Reads: p.Reads}
+	run := feed.Planned{Description: participant.Describe(p.Program), MayResume: f.File == "" || f.Resume, Reads: p.Reads}
 	for _, line := range l.list {
+		if f.Data != "" {
+			run.State = saved.FeedFile(f.Data, line.name)
+		}
 		if err := line.check(run); err != nil {
 			return usage.Errorf("%s: %w", line.label, err)
 		}
@@ -205,7 +208,7 @@ func (e *Env) openLiveFor(f *RunFlags) (*LiveLines, error) {
 				return usage.Wrap(err)
 			}
 		}
-		return cmp.Or(f.live.gateways.accept(p), l.check(p, f.File == "" || f.Resume))
+		return cmp.Or(f.live.gateways.accept(p), l.check(p, f))
 	}
 	if l.takesStdout {
 		e.Stdout = e.Stderr // for the summary

@@ -209,9 +209,16 @@ func (q *sequence) start(r *newRun) {
 	for _, place := range []string{r.out, r.data, r.emitted} {
 		r.mayBeRefused = r.mayBeRefused || (place != "" && q.isTaken(place, r.data))
 	}
+	before := q.files
 	o := q.perform(r.intent)
 	if o.code == command.BadUsage {
 		return
+	}
+	for data, other := range q.owed.runs {
+		file := path.Dir(data) + "/" + other.emitted
+		if other.isStopped && data != q.pathOf(r.data) && before[file] != "" && q.files[file] != before[file] {
+			q.fail("%s is changed, which the stopped run %s continues", file, data)
+		}
 	}
 	if r.data != "" { // Any earlier run there was named with --fresh.
 		q.abandon(q.pathOf(r.data))
@@ -222,9 +229,17 @@ func (q *sequence) start(r *newRun) {
 // abandon forgets a run that the user has given up.
 func (q *sequence) abandon(data string) {
 	if r := q.owed.runs[data]; r.isStopped {
-		q.owed.doubts[q.pathOf(r.out)] = true
+		q.doubtPlacesOf(r)
 	}
 	delete(q.owed.runs, data)
+}
+
+// doubtPlacesOf notes that simnode cannot know whether a run still needs its files.
+func (q *sequence) doubtPlacesOf(r storedRun) {
+	q.owed.doubts[q.pathOf(r.out)] = true
+	if r.emitted != "" {
+		q.owed.doubts[q.pathOf(r.emitted)] = true
+	}
 }
 
 // conclude notes what a run or resume that was not refused has left.
@@ -248,7 +263,7 @@ func (q *sequence) conclude(data string, r storedRun, o outcome) {
 		q.owed.runs[q.pathOf(data)] = r
 	} else {
 		q.owed.doubts[q.pathOf(data)] = true
-		q.owed.doubts[q.pathOf(r.out)] = true
+		q.doubtPlacesOf(r)
 	}
 }
 

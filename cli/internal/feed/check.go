@@ -19,6 +19,8 @@ type Planned struct {
 	Description *participant.Description
 	// MayResume is set if the run may continue from a checkpoint.
 	MayResume bool
+	// State is the Host.State that the feed or emitter will get.
+	State string
 	// Reads reports whether a file is the run's scenario or one of its input files.
 	Reads func(path string) (bool, error)
 }
@@ -51,6 +53,9 @@ func (e *Emitter) Check(run Planned) error {
 		return err
 	} else if isInput {
 		return errors.New("the file is an input of the run: choose another name")
+	}
+	if err := (ownership{rows: path, state: run.State}).check(run.MayResume); err != nil {
+		return err
 	}
 	if refusal := written.CheckFile(path); refusal != nil {
 		if !run.MayResume {

@@ -67,8 +67,8 @@ func (e *Emitter) Close() { e.socket.close() }
 // Play writes rows until the run or the reader ends, and then leaves. It may be called once. After
 // an error, the participant still has its place.
 func (e *Emitter) Play(ctx context.Context, h Host) (Emitted, error) {
+	w := &rowWriter{Emitter: e, host: &h, file: ownership{rows: e.spec.address, state: h.State}}
 	h.State = cmp.Or(e.spec.state, h.State)
-	w := &rowWriter{Emitter: e, host: &h}
 	if err := w.open(ctx); err != nil {
 		return Emitted{}, err
 	}
@@ -78,6 +78,9 @@ func (e *Emitter) Play(ctx context.Context, h Host) (Emitted, error) {
 	if errors.Is(err, errUnread) {
 		h.Say("%v; the run continues without it", err)
 		err = nil
+	}
+	if _, isFile := w.to.(*fileDestination); isFile && err == nil {
+		err = w.file.take(true)
 	}
 	if err == nil {
 		_, err = w.seat.Leave(ctx)
@@ -91,6 +94,8 @@ type rowWriter struct {
 	outlet
 	host *Host
 	seat *seat
+	// file is used only for a regular file.
+	file ownership
 	// kept is the number of the first row that a crash could make the emitter write again.
 	kept int64
 }
@@ -105,8 +110,13 @@ func (w *rowWriter) open(ctx context.Context) (err error) {
 	resumed := w.seat.Now() > 0
 	if w.writesFile() {
 		w.host.State = "" // the file says itself how far it has come
-		w.to, w.next, err = openFile(w.spec.address, w.format, resumed)
-		return usage.Wrap(err)
+		if w.to, w.next, err = openFile(w.spec.address, w.format, resumed); err != nil {
+			return usage.Wrap(err)
+		}
+		if err := w.file.take(false); err != nil {
+			return errors.Join(err, w.to.close())
+		}
+		return nil
 	}
 	if resumed {
 		err = feedstate.Read(w.host.State, &w.next)

@@ -318,6 +318,27 @@ func TestPeersOfAListeningSocketDoNotHoldUpEachOther(t *testing.T) {
 }
 
 //simnode:race
+func TestConnectionsBeyondTheLimitWaitAndLoseNoLine(t *testing.T) {
+	x := newTrial(t, "end: 1 h").start(0)
+	f := x.open("listen://127.0.0.1:0,public=yes", nil)
+	var open []net.Conn
+	for range maxPeers + 1 {
+		c, err := net.Dial("tcp", f.source.socket.listener.Addr().String())
+		must(t, err)
+		defer c.Close()
+		open = append(open, c)
+	}
+	_, err := io.WriteString(open[maxPeers], "n;time\n1;5\n2;2 h\n")
+	must(t, err)
+	wait := x.play(f)
+	x.awaitSaid("further connections wait")
+	must(t, open[0].Close())
+	if _, got := wait(); !slices.Equal(got, []heard{{At: 5 * second, N: 1}}) {
+		t.Errorf("got %v", got)
+	}
+}
+
+//simnode:race
 func TestFeedConnectsAgain(t *testing.T) {
 	server, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)

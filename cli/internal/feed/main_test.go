@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/session"
@@ -196,6 +197,17 @@ func (x *trial) hasSaid(texts ...string) {
 		if n := strings.Count(all, text); n != 1 {
 			x.t.Errorf("%q was said %d times in:\n%s", text, n, all)
 		}
+	}
+}
+
+func (x *trial) awaitSaid(text string) {
+	isSaid := func() bool {
+		x.mu.Lock()
+		defer x.mu.Unlock()
+		return strings.Contains(strings.Join(x.said, "\n"), text)
+	}
+	for !isSaid() {
+		time.Sleep(10 * time.Millisecond)
 	}
 }
 

@@ -70,7 +70,7 @@ func (s *socket) serve(ctx context.Context, h *Host, use func(net.Conn)) {
 	defer context.AfterFunc(ctx, s.close)()
 	var peers sync.WaitGroup
 	defer peers.Wait()
-	full := sync.OnceFunc(func() { h.Say("connections are refused while %d are open", maxPeers) })
+	full := sync.OnceFunc(func() { h.Say("further connections wait while %d are open", maxPeers) })
 	for slots := make(chan struct{}, maxPeers); ctx.Err() == nil; {
 		c, err := s.listener.Accept()
 		if errors.Is(err, errRefused) {
@@ -81,16 +81,14 @@ func (s *socket) serve(ctx context.Context, h *Host, use func(net.Conn)) {
 			_ = wait.Sleep(ctx, firstRetry) // the loop ends with ctx
 			continue
 		}
-		select {
-		case slots <- struct{}{}:
-			peers.Go(func() {
-				within(c)
-				<-slots
-			})
-		default:
-			full()
-			_ = c.Close()
-		}
+		// A connection that is closed here would lose its lines, and its sender would never know.
+		slow := time.AfterFunc(time.Second, full)
+		slots <- struct{}{} // The end of ctx closes the others.
+		slow.Stop()
+		peers.Go(func() {
+			within(c)
+			<-slots
+		})
 	}
 }
 
