@@ -115,7 +115,7 @@ func (t LargeTable) Copy(w io.Writer, from TableStore) error {
 func (t LargeTable) pin(from TableStore) (*pinnedFile, *fault) {
 	content, err := t.open(from)
 	if err != nil {
-		return nil, ofMachine(faultf("restore it, or start again from the scenario's own files",
+		return nil, ofFile(err, faultf("restore it, or start again from the scenario's own files",
 			"the large table %s cannot be read: %s", quote(t.Name), reason(err)))
 	}
 	return pin(content, t.SHA256)
@@ -127,9 +127,9 @@ var errChanged = errors.New("the file has changed since it was first read")
 func fileFault(err error) *fault {
 	if errors.Is(err, errChanged) {
 		const help = "do not change it while the run needs it; restore it, or start again"
-		return ofMachine(faultf(help, "%v", errChanged))
+		return ofFile(err, faultf(help, "%v", errChanged))
 	}
-	return ofMachine(faultf("", "cannot be read: %s", reason(err)))
+	return ofFile(err, faultf("", "cannot be read: %s", reason(err)))
 }
 
 // pinnedBlock is the number of bytes that each checksum of a pinnedFile covers.

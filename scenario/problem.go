@@ -31,6 +31,8 @@ type Problem struct {
 	sparesStored bool
 	// isOfMachine is set if the problem may be gone later, or on another machine.
 	isOfMachine bool
+	// needsUser is flaw.Flaw.NeedsUser.
+	needsUser bool
 }
 
 // String prints "file:line:column: field: text; help", with "file.xlsx#Sheet!D7" for a cell.
@@ -81,8 +83,12 @@ func (p Problems) Unwrap() []error {
 
 // Is reports whether a problem is a fault of the machine, if target is simnode's error for those.
 func (p Problems) Is(target error) bool {
-	isOfMachine := func(q Problem) bool { return q.isOfMachine }
-	return target == oserror.ErrMachine && slices.ContainsFunc(p, isOfMachine)
+	return slices.ContainsFunc(p, func(q Problem) bool { return wraps(q.fault(), target) })
+}
+
+// wraps is errors.Is for a fault.
+func wraps(f *fault, target error) bool {
+	return (f.IsOfMachine && target == oserror.ErrMachine) || (f.NeedsUser && target == oserror.ErrNeedsUser)
 }
 
 // maxProblems bounds how many problems are listed; the others are counted.
@@ -101,6 +107,12 @@ func ofMachine(f *fault) *fault {
 	return f
 }
 
+// ofFile is ofMachine for a file that cannot be read because of err.
+func ofFile(err error, f *fault) *fault {
+	f.NeedsUser = !oserror.IsMachineFault(err)
+	return ofMachine(f)
+}
+
 func quote(s string) string { return flaw.Quote(s) }
 
 func shorten(s string) string { return flaw.Shorten(s) }
@@ -116,7 +128,7 @@ func newProblem(at place, field string, f *fault) Problem {
 	return Problem{
 		File: at.File, Line: at.Line, Column: at.Column, Field: field,
 		Text: oneLine(f.Text), Help: oneLine(f.Help), remedy: f.Remedy, sparesStored: f.SparesStored,
-		isOfMachine: f.IsOfMachine,
+		isOfMachine: f.IsOfMachine, needsUser: f.NeedsUser,
 	}
 }
 
@@ -125,7 +137,7 @@ func (p Problem) place() place { return place{File: p.File, Line: p.Line, Column
 func (p Problem) fault() *fault {
 	return &fault{
 		Text: p.Text, Help: p.Help, Remedy: p.remedy, SparesStored: p.sparesStored,
-		IsOfMachine: p.isOfMachine,
+		IsOfMachine: p.isOfMachine, NeedsUser: p.needsUser,
 	}
 }
 

@@ -9,7 +9,6 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/simnode/simnode/internal/base/oserror"
 	"github.com/simnode/simnode/internal/formats/csvtext"
 	"github.com/simnode/simnode/sim"
 )
@@ -279,6 +278,4 @@ func (e *streamError) Error() string {
 	return newProblem(place{File: e.file}, e.path, e.fault).String()
 }
 
-func (e *streamError) Is(target error) bool {
-	return e.fault.IsOfMachine && target == oserror.ErrMachine
-}
+func (e *streamError) Is(target error) bool { return wraps(e.fault, target) }

@@ -102,7 +102,8 @@ func (e *storeError) Error() string { return e.text }
 func (e *storeError) Unwrap() error { return e.err }
 
 func (e *storeError) Is(target error) bool {
-	return target == ErrUnavailable && (e.transient || e.isOverBudget || e.status == http.StatusConflict)
+	mayPass := e.transient || e.isOverBudget || e.status == http.StatusConflict
+	return mayPass && (target == ErrUnavailable || target == oserror.ErrMachine)
 }
 
 // unavailable returns an error with the text of err that wraps ErrUnavailable.

@@ -13,6 +13,9 @@ import (
 // operating system that shows this.
 var ErrMachine = errors.New("a fault of the machine")
 
+// ErrNeedsUser is wrapped besides ErrMachine if a repetition cannot help, as for a missing file.
+var ErrNeedsUser = errors.New("the user must mend it")
+
 const (
 	tooManyOpenFiles windowsError = 4    // ERROR_TOO_MANY_OPEN_FILES
 	notEnoughMemory  windowsError = 8    // ERROR_NOT_ENOUGH_MEMORY

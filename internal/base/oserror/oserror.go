@@ -37,6 +37,9 @@ func IsDiskFull(err error) bool {
 // IsDiskFault reports whether err means that a disk is full or failing, or wraps ErrMachine. No
 // other request would have fared better.
 func IsDiskFault(err error) bool {
+	if errors.Is(err, ErrNeedsUser) {
+		return false
+	}
 	faults := []error{ErrMachine, syscall.EIO, syscall.ESTALE, syscall.ENOTCONN}
 	return slices.ContainsFunc(faults, func(fault error) bool { return errors.Is(err, fault) }) ||
 		isOnWindows(err, badChecksum, deviceError) || IsDiskFull(err) || IsFileTooLarge(err)

@@ -23,6 +23,8 @@ type Flaw struct {
 	SparesStored bool
 	// IsOfMachine is set if the file could not be read, so that the flaw says nothing of its content.
 	IsOfMachine bool
+	// NeedsUser is set besides if the file is missing, forbidden or changed.
+	NeedsUser bool
 }
 
 // New returns a Flaw whose text is formatted as by fmt.Sprintf.
