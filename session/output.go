@@ -62,9 +62,14 @@ func (w *workspace) lockNewOutput(ctx context.Context) error {
 // lockStoredOutput is lockOutput for a resume, which takes another run's output directory only if
 // the user names it.
 func (w *workspace) lockStoredOutput() error {
-	owner := w.otherOwner()
-	if w.Out == "" && owner != "" && w.plan.Level >= record.Summary && saved.HasResults(w.out) {
-		return w.dir.Errorf("%s holds the results of the run in %s: %w", w.out, owner, diagnosis.OtherOut())
+	if w.Out == "" && w.plan.Level >= record.Summary {
+		if owner := w.otherOwner(); owner != "" && saved.HasResults(w.out) {
+			return w.dir.Errorf("%s holds the results of the run in %s: %w", w.out, owner, diagnosis.OtherOut())
+		}
+		if place := w.dir.OtherPlaceOfOut(); place != "" {
+			return w.dir.Errorf("the run has written to %s, and may have been moved or copied together with %s: "+
+				"name its output directory with --out", w.out, place)
+		}
 	}
 	return w.lockOutput(!w.dir.Finished() && w.dir.WritesTo(w.out))
 }

@@ -31,6 +31,25 @@ func (d *Dir) followMove() {
 	}
 }
 
+// OtherPlaceOfOut returns a directory that may be the output directory of a finished run in a copied
+// project, or "". followMove cannot tell once a run without a run directory has written there.
+func (d *Dir) OtherPlaceOfOut() string {
+	out := d.Out()
+	here, err := filepath.Abs(d.Path)
+	if err != nil || !d.Finished() || isSameDir(ownerOf(out), here) {
+		return ""
+	}
+	for _, place := range possiblePlaces(here, out) {
+		if filepath.Base(place) == filepath.Base(out) && HasResults(place) {
+			if isSameDir(place, out) {
+				return ""
+			}
+			return place
+		}
+	}
+	return ""
+}
+
 // possiblePlaces lists where a directory may be that has moved together with the directory here. It
 // joins each folder that contains here with each end of the directory's earlier path.
 func possiblePlaces(here, was string) (paths []string) {

@@ -171,3 +171,28 @@ func TestFullDiskIsNeverBadUsage(t *testing.T) {
 		}
 	}
 }
+
+func TestACopiedRunDoesNotReplaceTheResultsOfItsOriginal(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	wantExit(t, Done, dir, "run queue --end 1h --set params.warmup=0s --data @study/d --out @study/o")
+	wantExit(t, Done, dir, "run queue --end 1h --set params.warmup=0s --out @study/o")
+	if err := os.CopyFS(filepath.Join(dir, "copy"), os.DirFS(filepath.Join(dir, "study"))); err != nil {
+		t.Fatal(err)
+	}
+	wantRefusal(t, dir, "resume @copy/d --end 2h", "name its output directory")
+	wantExit(t, Done, dir, "resume @copy/d --end 2h --out @copy/o")
+	wantExit(t, Done, dir, "resume @study/d --end 2h")
+}
+
+func TestAReplayIntoItsOwnDirectoryKeepsTheSettingsOfTheLiveRun(t *testing.T) {
+	dir, _ := afterLiveRun(t)
+	live := read2(t, filepath.Join(dir, "o", "summary.json"))
+	for range 2 {
+		wantExit(t, Done, dir, "run harbour-live --end 1min --pace none --seed 7 --inputs @o --out @o")
+	}
+	kept, err := written.KeptInputs(filepath.Join(dir, "o"))
+	if err != nil || len(kept) != 1 || read2(t, filepath.Join(kept[0], "summary.json")) != live {
+		t.Errorf("%q are kept: %v", kept, err)
+	}
+}

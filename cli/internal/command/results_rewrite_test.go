@@ -17,10 +17,10 @@ import (
 )
 
 // startNodeHere starts a node in this process. It coordinates unless it joins another.
-func startNodeHere(t *testing.T, name string, join ...string) *server.Node {
+func startNodeHere(t *testing.T, name, dir string, join ...string) *server.Node {
 	t.Helper()
 	c := server.Config{
-		Name: name, Cluster: "rewrite", Bind: "127.0.0.1:0", API: "127.0.0.1:0", Dir: t.TempDir(), Join: join,
+		Name: name, Cluster: "rewrite", Bind: "127.0.0.1:0", API: "127.0.0.1:0", Dir: dir, Join: join,
 		Role: control.Coordinates, Workers: 1, Expected: 1, Models: testModels(), Timing: cluster.Loopback(),
 	}
 	c.Timing.WriteLimit = time.Minute // a node that gives up on a busy disk ends all tests
@@ -37,8 +37,9 @@ func startNodeHere(t *testing.T, name string, join ...string) *server.Node {
 
 //simnode:race
 func TestResultsNamesTheCommandThatWritesUnreachableFilesAgain(t *testing.T) {
-	head := startNodeHere(t, "a")
-	workers := []*server.Node{startNodeHere(t, "b", head.Address()), startNodeHere(t, "c", head.Address())}
+	dirs := []string{t.TempDir(), t.TempDir(), t.TempDir()}
+	head := startNodeHere(t, "a", dirs[0])
+	workers := []*server.Node{startNodeHere(t, "b", dirs[1], head.Address()), startNodeHere(t, "c", dirs[2], head.Address())}
 	t.Setenv("SIMNODE_CLUSTER", head.API())
 	before, after := t.TempDir(), t.TempDir()
 	succeeds(t, "submit", "phold", "--end", "5 s", "--set", "params.entities=50", "--record", "raw", "--nodes", "2", "--watch")
@@ -48,6 +49,13 @@ func TestResultsNamesTheCommandThatWritesUnreachableFilesAgain(t *testing.T) {
 	}
 
 	recorder := workers[0] // the first member
+	// The second copy is lost with the first, which a cluster survives only by computing.
+	for _, dir := range dirs {
+		copies, _ := filepath.Glob(filepath.Join(dir, "jobs", "job-1", "copy-*")) // The pattern is valid.
+		for _, folder := range copies {
+			remove(t, folder)
+		}
+	}
 	if err := recorder.Close(); err != nil {
 		t.Fatal(err)
 	}

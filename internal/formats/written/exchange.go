@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/internal/formats/dataset"
 )
 
@@ -72,7 +73,11 @@ func (r *record) replace(arriving *record, outdated []string) error {
 		return err
 	}
 	leaving := slices.Concat(outdated, differing)
-	if err := r.keepInputs(leaving...); err != nil {
+	atRisk := leaving
+	if slices.Contains(leaving, summaryFile) && hasSummary(r.dir()) {
+		atRisk = asrun.JournalNames() // A replay leaves the table, but not its scenario and summary.
+	}
+	if err := r.keepInputs(atRisk...); err != nil {
 		return err
 	}
 	for name, contents := range arriving.files {

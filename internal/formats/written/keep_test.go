@@ -129,7 +129,9 @@ func perform(t *testing.T, random *rand.Rand, out string, files map[string]strin
 		check(t, written.RemoveUnlisted(out))
 		return true
 	}
-	isHeld := random.IntN(3) == 0 && filesIn(t, out)["summary.json"] != ""
+	// A download that is less complete goes to the folder Aside, and has no third place.
+	replacesMain := isRun || strings.Contains(files["summary.json"], `"interrupted": false`)
+	isHeld := random.IntN(3) == 0 && filesIn(t, out)["summary.json"] != "" && replacesMain
 	if isHeld {
 		holdFile(t, from, random.IntN(4))
 	}
