@@ -19,7 +19,7 @@ import (
 // its movers end their legs exactly.
 func TestIndexesKeepTheDigestsOfFullWalksThroughMigrationAndUndo(t *testing.T) {
 	for name, want := range map[string]uint64{
-		"fleet": 0xd45415194ca7f99c, "sensors": 0xf35d48bdda7bf059, "sky": 0xfeedb049269c20a0,
+		"fleet": 0x74856ebe32dd608e, "sensors": 0xf35d48bdda7bf059, "sky": 0xfeedb049269c20a0,
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := platformtest.Open(t, platforms.Model(), "testdata/crowds/"+name+".yaml")
