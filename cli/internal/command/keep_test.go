@@ -175,14 +175,14 @@ func TestFullDiskIsNeverBadUsage(t *testing.T) {
 func TestACopiedRunDoesNotReplaceTheResultsOfItsOriginal(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	wantExit(t, Done, dir, "run queue --end 1h --set params.warmup=0s --data @study/d --out @study/o")
-	wantExit(t, Done, dir, "run queue --end 1h --set params.warmup=0s --out @study/o")
+	wantExit(t, Done, dir, "run phold --end 1s --set params.entities=20 --data @study/d --out @study/o")
+	wantExit(t, Done, dir, "run phold --end 1s --set params.entities=20 --out @study/o")
 	if err := os.CopyFS(filepath.Join(dir, "copy"), os.DirFS(filepath.Join(dir, "study"))); err != nil {
 		t.Fatal(err)
 	}
-	wantRefusal(t, dir, "resume @copy/d --end 2h", "name its output directory")
-	wantExit(t, Done, dir, "resume @copy/d --end 2h --out @copy/o")
-	wantExit(t, Done, dir, "resume @study/d --end 2h")
+	wantRefusal(t, dir, "resume @copy/d --end 2s", "name its output directory")
+	wantExit(t, Done, dir, "resume @copy/d --end 2s --out @copy/o")
+	wantExit(t, Done, dir, "resume @study/d --end 2s")
 }
 
 func TestAReplayIntoItsOwnDirectoryKeepsTheSettingsOfTheLiveRun(t *testing.T) {
