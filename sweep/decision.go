@@ -34,6 +34,8 @@ const marginSign = "†"
 // column for each answer. The report, a terminal, a notebook and the overview of a cluster all draw
 // it. Its texts are plain and ready to show. They may hold users' text, which the caller escapes.
 type Decision struct {
+	// Lead stands above the table. It begins with Summary.Conclusion, if there is one.
+	Lead    []string         `json:"lead,omitempty"`
 	Columns []DecisionColumn `json:"columns"`
 	Rows    []DecisionRow    `json:"rows"`
 	// Notes say how to read the table, and what it leaves out.
@@ -113,7 +115,7 @@ func decide(s *display) Decision {
 	}
 	b := &decisionBuilder{display: s, answers: s.chooseAnswers(mostColumns)}
 	b.listed = b.chooseRows()
-	var d Decision
+	d := Decision{Lead: s.lead()}
 	for _, name := range b.answers {
 		d.Columns = append(d.Columns, b.column(name))
 	}

@@ -53,6 +53,16 @@ func (d Decision) blocks(room int) (fewest [][]textColumn) {
 	return fewest
 }
 
+// printLead writes the lines that precede the results.
+func printLead(w io.Writer, lead []string, room int) {
+	if len(lead) > 0 {
+		fmt.Fprintln(w)
+	}
+	for _, line := range lead {
+		fmt.Fprintln(w, strings.Join(wrapWords(line, max(room, leastWidth)), "\n"))
+	}
+}
+
 // print writes the table and its notes. If the answers do not fit side by side, the table continues
 // below itself with the remaining answers.
 func (d Decision) print(w io.Writer, room int) {

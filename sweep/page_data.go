@@ -11,7 +11,7 @@ import (
 // asData returns the top of the page for notebooks, with the findings about traffic, and those
 // that follow the plots.
 func (p *page) asData(traffic, later []finding) *opening.Opening {
-	o := &opening.Opening{Title: p.Heading + p.headingSuffix()}
+	o := &opening.Opening{Title: p.Heading + p.headingSuffix(), Lead: p.lead()}
 	if d := p.Decision; len(d.Rows) > 0 {
 		o.Add(d.asData(p.Reading))
 		o.WarningsAtRows = slices.DeleteFunc(slices.Clone(p.Warnings), func(line string) bool {

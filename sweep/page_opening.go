@@ -97,6 +97,9 @@ func (p *page) sortWarnings(lines, answers []string) {
 	}
 }
 
+// Lead is for the template of the page.
+func (p *page) Lead() []string { return p.lead() }
+
 // addAnswers adds the table or the cards, the warnings and the plots.
 func (p *page) addAnswers() {
 	var plots []report.Figure

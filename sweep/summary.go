@@ -54,6 +54,9 @@ type Summary struct {
 	Warnings []string `json:"warnings,omitempty"`
 	// Tables has the directory of each kept table within the results, by the name of the table.
 	Tables map[string]string `json:"tables,omitempty"`
+	// Conclusion answers the question of the study in a sentence, such as which alternative is the
+	// best. Its wording may change.
+	Conclusion string `json:"conclusion,omitempty"`
 	// Comparison is nil unless the sweep has a baseline.
 	Comparison *Comparison `json:"comparison,omitempty"`
 	// Best has the points that may be the best, for each answer that says what is better. Their
@@ -247,6 +250,7 @@ func (s *display) print(w io.Writer, format string, decision *Decision, width in
 	}
 	fmt.Fprintf(t, "%s: model %s, seed %d, %s runs%s%s\n", summary.OneLine(s.Scenario),
 		summary.OneLine(s.Model), s.Seed, summary.Group(uint64(s.Runs)), warmUp, s.headingSuffix())
+	printLead(t, s.lead(), width)
 	warnings := s.Warnings
 	if decision != nil {
 		decision.print(t, width)

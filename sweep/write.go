@@ -117,6 +117,7 @@ func (d *Drive) write(ctx context.Context, dir string) (_ *Summary, err error) {
 	}
 	flows.finish()
 	w.summary.ShownUnits = w.summary.chooseUnits()
+	w.summary.Conclusion = w.summary.inUnits(w.summary.ShownUnits).conclude()
 	page, err := w.summary.Page()
 	if err == nil {
 		err = summary.WriteFile(dir, summary.Page, page)

@@ -13,7 +13,9 @@ const (
 
 // Opening is what a report shows before its folds, apart from warnings. All texts are plain.
 type Opening struct {
-	Title    string    `json:"title"`
+	Title string `json:"title"`
+	// Lead has the lines that follow the title. The first one stands out.
+	Lead     []string  `json:"lead,omitempty"`
 	Sections []Section `json:"sections,omitempty"`
 	// WarningsAtRows are the warnings of the summary that a table shows, and so need no repeating.
 	WarningsAtRows []string `json:"warnings_at_rows,omitempty"`

@@ -54,6 +54,11 @@ def heading(text: str) -> str:
     return text and f'<p style="margin:0.6em 0 0.3em"><b>{_text(text)}</b></p>'
 
 
+def lead(lines: Sequence[str]) -> str:
+    """Return the lines that precede a sweep's results, of which the first stands out."""
+    return "".join(map(heading, lines[:1])) + "".join(map(remark, lines[1:]))
+
+
 def remark(text: str) -> str:
     """Return a paragraph of small text."""
     return text and f'<p style="margin:0.4em 0;{_QUIET}">{_text(text)}</p>'

@@ -82,7 +82,8 @@ def _page(result: RunResult | SweepResult, name: str, answers: str, folded: str)
     sections = opening.get("sections", ())
     # A sweep's answers are in its table of decision.
     is_answered = any("answers" in each or "rows" in each for each in sections)
-    first = "" if is_answered else answers
+    first = _html.lead(opening.get("lead", ()))
+    first += "" if is_answered else answers
     first += "".join(map(_section, sections))
     if report and not opening:
         folded = _html.frame(report.decode(errors="replace")) + folded

@@ -1,0 +1,6 @@
+package sweep
+
+// concludeAlternatives returns the conclusion of a sweep that has run all its alternatives alike.
+func (s *display) concludeAlternatives() string {
+	return ""
+}
