@@ -25,6 +25,15 @@ type distribution struct {
 	low, high float64
 }
 
+// IsSample reports whether the points are draws of what may happen, and not alternatives: the
+// design is sobol or latin, and some factor has a distribution.
+func (t *Template) IsSample() bool { return t.first.isSample() }
+
+func (plan *sweepPlan) isSample() bool {
+	draws := plan.sweep.Design == sobolDesign || plan.sweep.Design == latinDesign
+	return draws && slices.ContainsFunc(plan.factors, func(f *factor) bool { return f.uncertain })
+}
+
 // distributionNeeds returns the keys that a distribution must have.
 func distributionNeeds(name string) []string {
 	return map[string][]string{

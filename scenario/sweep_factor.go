@@ -47,6 +47,8 @@ type factor struct {
 	list         []level
 	valueRange   *valueRange
 	distribution *distribution
+	// uncertain is set if the user has named a distribution. A uniform one has a valueRange.
+	uncertain bool
 	// tabled is set for a column of sweep.table.
 	tabled bool
 	// listed is set as well if that table has a mapping on each line.
@@ -110,6 +112,9 @@ func (f *factor) sampleTypical(u float64) level {
 type Span struct {
 	// Axis is an index of Template.Axes.
 	Axis int
+	// Count is the number of values that are listed, or given by a step or a count. It is 0 for a
+	// plain range and for a distribution.
+	Count int
 	// Low and High are the extreme numbers, or the middles of a distribution's outer quarters.
 	Low, High float64
 }
@@ -117,7 +122,7 @@ type Span struct {
 // Spans returns the span of each of Factors.
 func (t *Template) Spans() (spans []Span) {
 	for _, f := range t.first.factors {
-		s := Span{f.axis, f.sampleTypical(0).Number, f.sampleTypical(1).Number}
+		s := Span{f.axis, f.size, f.sampleTypical(0).Number, f.sampleTypical(1).Number}
 		for _, v := range f.list {
 			s.Low, s.High = min(s.Low, v.Number), max(s.High, v.Number)
 		}
@@ -222,6 +227,7 @@ func (sr sweepReader) readFactor(e *entry) {
 	switch {
 	case problem != nil:
 	case e.Value.Present("distribution") != nil:
+		f.uncertain = true
 		problem = sr.readDistribution(f, e.Value)
 	case e.Value.Kind == yamltree.Mapping:
 		problem = sr.readRange(f, e.Value)

@@ -25,33 +25,83 @@ func Saltelli(seed uint64, axes, i, axis int) float64 {
 // analysis of model output", 2010). The mean of a result is the index, and its interval is that of
 // the delta method for independent blocks. Both are empty if the values at A and B do not vary.
 func SobolIndices(blocks [][]float64, axis int) (first, total stats.Moments) {
+	mean, varies := meanOfEnds(blocks)
+	if !varies {
+		return first, total
+	}
+	var alone, together, variances []float64
+	for _, y := range blocks {
+		alone = append(alone, firstTerm(y, axis, mean))
+		together = append(together, totalTerm(y, axis))
+		variances = append(variances, varianceTerm(y, mean))
+	}
+	return ShareOf(alone, variances), ShareOf(together, variances)
+}
+
+// SobolTerms has a term for each block of Saltelli. The mean of the terms estimates a variance.
+type SobolTerms struct {
+	// All is the variance of the values.
+	All []float64
+	// LeastLeft is what the total effects of all axes leave of it, and MostLeft what their first-order
+	// effects leave. If A and the points that are made from it share a further input, which B does
+	// not, then the total effect of that input lies between the two.
+	LeastLeft, MostLeft []float64
+}
+
+// NewSobolTerms returns the terms for the values at whole blocks.
+func NewSobolTerms(blocks [][]float64) (t SobolTerms) {
+	mean, _ := meanOfEnds(blocks)
+	for _, y := range blocks {
+		all := varianceTerm(y, mean)
+		least, most := all, all
+		for axis := range len(y) - 2 {
+			least -= totalTerm(y, axis)
+			most -= firstTerm(y, axis, mean)
+		}
+		t.All = append(t.All, all)
+		t.LeastLeft = append(t.LeastLeft, least)
+		t.MostLeft = append(t.MostLeft, most)
+	}
+	return t
+}
+
+// meanOfEnds returns the mean of the values at A and B, and whether these differ.
+func meanOfEnds(blocks [][]float64) (mean float64, varies bool) {
 	var all stats.Moments
 	for _, y := range blocks {
 		all.Add(y[0])
 		all.Add(y[1])
 	}
-	if all.Max-all.Min <= 1e-12*math.Abs(all.Mean) {
-		return first, total
+	return all.Mean, all.Max-all.Min > 1e-12*math.Abs(all.Mean)
+}
+
+func varianceTerm(y []float64, mean float64) float64 {
+	a, b := y[0]-mean, y[1]-mean
+	return fp.Unfused((fp.Unfused(a*a) + fp.Unfused(b*b)) / 2)
+}
+
+func firstTerm(y []float64, axis int, mean float64) float64 {
+	return fp.Unfused((y[1] - mean) * (y[axis+2] - y[0]))
+}
+
+func totalTerm(y []float64, axis int) float64 {
+	step := y[axis+2] - y[0]
+	return fp.Unfused(step * step / 2)
+}
+
+// ShareOf estimates the mean of parts as a share of the mean of wholes, which come in pairs. The mean
+// of the result is the share, and its interval is that of the delta method for independent pairs.
+func ShareOf(parts, wholes []float64) (m stats.Moments) {
+	var above, below stats.Moments
+	for i := range parts {
+		above.Add(parts[i])
+		below.Add(wholes[i])
 	}
-	variance := func(y []float64) float64 {
-		a, b := y[0]-all.Mean, y[1]-all.Mean
-		return fp.Unfused((fp.Unfused(a*a) + fp.Unfused(b*b)) / 2)
+	ratio := above.Mean / below.Mean
+	for i := range parts {
+		m.Add(ratio + (parts[i]-fp.Unfused(ratio*wholes[i]))/below.Mean)
 	}
-	share := func(part func(y []float64) float64) (m stats.Moments) {
-		var above, below stats.Moments
-		for _, y := range blocks {
-			above.Add(part(y))
-			below.Add(variance(y))
-		}
-		ratio := above.Mean / below.Mean
-		for _, y := range blocks {
-			m.Add(ratio + (part(y)-fp.Unfused(ratio*variance(y)))/below.Mean)
-		}
-		return m
-	}
-	step := func(y []float64) float64 { return y[axis+2] - y[0] }
-	return share(func(y []float64) float64 { return fp.Unfused((y[1] - all.Mean) * step(y)) }),
-		share(func(y []float64) float64 { return fp.Unfused(step(y) * step(y) / 2) })
+	return m
 }
 
 // Morris returns a coordinate, 0, 1/3, 2/3 or 1, of point i of a screening design (Morris, 1991).
