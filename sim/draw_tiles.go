@@ -85,11 +85,10 @@ func (g *groups) details(_ *Tile, state unsafe.Pointer, _ Time) []DetailGroup {
 }
 
 func (t Tally) fields() []Field {
-	return []Field{
-		NumberField("count", float64(t.Count), ""),
-		NumberField("sum", t.Sum, ""),
-		NumberField("mean", t.Mean(), ""),
-		NumberField("min", t.Min, ""),
-		NumberField("max", t.Max, ""),
+	fields := []Field{NumberField("count", float64(t.Count), ""), NumberField("sum", t.Sum, "")}
+	if t.Count == 0 {
+		return fields
 	}
+	return append(fields,
+		NumberField("mean", t.Mean(), ""), NumberField("min", t.Min, ""), NumberField("max", t.Max, ""))
 }

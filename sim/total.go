@@ -7,6 +7,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/exactsum"
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/sim/internal/codec"
 )
 
@@ -27,7 +28,8 @@ type Total struct {
 	prog    *Program
 }
 
-// Tally describes the numbers of a Total. All of it is 0 if there are none.
+// Tally describes the numbers of a Total. Without numbers, Count and Sum are 0, and Min, Max and
+// Mean are NaN, which is "no value" in a result. So a handler tests Count before it uses these.
 type Tally struct {
 	Count int64
 	// Sum is exact, but for one rounding.
@@ -35,8 +37,22 @@ type Tally struct {
 	Min, Max float64
 }
 
-// Mean returns the mean of the numbers, or 0 if there are none.
-func (t Tally) Mean() float64 { return t.Sum / float64(max(t.Count, 1)) }
+// Mean returns the mean of the numbers, or NaN if there are none.
+func (t Tally) Mean() float64 {
+	if t.Count == 0 {
+		return math.NaN() // The NaN of 0/0 has other bits on arm64, and a state may keep the mean.
+	}
+	return t.Sum / float64(t.Count)
+}
+
+// forModel returns a tally as a model reads it. In the state of a total, and so in digests and
+// checkpoints, a tally without numbers is all 0.
+func (t Tally) forModel() Tally {
+	if t.Count == 0 {
+		return Tally{Min: math.NaN(), Max: math.NaN()}
+	}
+	return t
+}
 
 // DefineTotal declares a total over the whole run.
 func DefineTotal(b *Builder, name, unit, doc string) *Total {
@@ -48,6 +64,7 @@ func DefineTotal(b *Builder, name, unit, doc string) *Total {
 	}
 	t := &Total{name: name, tile: uint32(len(p.Tiles)), index: p.totals, kind: b.totalsKind, prog: p}
 	p.totals++
+	p.Uses(feature.Total)
 	b.addTile(Tile{Kind: t.kind, PatchWords: int(unsafe.Sizeof(accumulator{}) / 8), layer: t})
 	b.later = append(b.later, func() {
 		if p.Steps.Every > 0 {
@@ -128,9 +145,9 @@ func (t *Total) add(c *Context, v float64) {
 func (t *Total) Read(c *Context) Tally {
 	state := (*totalTile)(c.shared.tile(t.tile))
 	if t.spansSkipped() {
-		return state.readIn(c.place())
+		return state.readIn(c.place()).forModel()
 	}
-	return state.read(c.now)
+	return state.read(c.now).forModel()
 }
 
 // spansSkipped reports whether the numbers of one step may come from skipped steps too.
@@ -139,9 +156,9 @@ func (t *Total) spansSkipped() bool { return t.perStep && t.prog.Steps.maySkip()
 // readAt is Read without a context.
 func (t *Total) readAt(state *totalTile, now Time) Tally {
 	if t.spansSkipped() {
-		return state.readIn(new(t.prog.placeOf(now)))
+		return state.readIn(new(t.prog.placeOf(now))).forModel()
 	}
-	return state.read(now)
+	return state.read(now).forModel()
 }
 
 // Previous returns the numbers of the previous step that ran, for a total of DefineStepTotal.
@@ -149,14 +166,15 @@ func (t *Total) Previous(c *Context) Tally {
 	if !t.perStep {
 		panic(breach("Previous: total %s covers the whole run: declare it with DefineStepTotal", t.name))
 	}
-	return (*totalTile)(c.shared.tile(t.tile)).readBefore(c.place())
+	return (*totalTile)(c.shared.tile(t.tile)).readBefore(c.place()).forModel()
 }
 
 // Of returns what Read would have returned at the last instant of the run.
-func (t *Total) Of(f *Final) (last Tally) {
+func (t *Total) Of(f *Final) Tally {
 	if !t.perStep {
 		f.hasReadSums.Store(true)
 	}
+	last := Tally{}.forModel()
 	eachFinalTile(f, t.kind, func(tile *Tile, state unsafe.Pointer) {
 		if tile.layer == t {
 			last = t.readAt((*totalTile)(state), f.End-1)

@@ -4,12 +4,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/program/arithmetic"
 	"github.com/simnode/simnode/sim"
 )
 
 // A row of a release before 1.4 has 0 for the mean, the extremes and the last value of a sample that
-// had no values. Whether a sample stays empty depends on the run, so each row is judged alone.
+// had no values, and a row of 1.4 for the mean and the extremes of such a total. Whether one stays
+// empty depends on the run, so each row is judged alone.
 
 // samples says which outputs of a point can be statistics of a sample.
 type samples struct {
@@ -17,7 +19,8 @@ type samples struct {
 	series []string
 	// result is the result of a built-in model that had such a 0, or "".
 	result string
-	// isAnyResult is set if a user's Go code computes the results, and can read a sample.
+	// isAnyResult is set if a user's Go code computes the results, and can read a sample or
+	// a total.
 	isAnyResult bool
 }
 
@@ -28,9 +31,12 @@ func samplesOf(p *sim.Program) (s samples) {
 		}
 	}
 	if arithmetic.IsBuiltIn(p.Model) {
-		s.result = map[string]string{"airspace": "mean_flight_time_s", "ising": "magnetisation"}[p.Model.Name]
+		s.result = map[string]string{
+			"airspace": "mean_flight_time_s", "ising": "magnetisation", "wildfire": "burnt_share",
+		}[p.Model.Name]
 	} else {
-		s.isAnyResult = len(s.series) > 0 && p.ResultsInfo() == nil
+		mayBeEmpty := len(s.series) > 0 || slices.Contains(p.Features, feature.Total)
+		s.isAnyResult = mayBeEmpty && p.ResultsInfo() == nil
 	}
 	return s
 }

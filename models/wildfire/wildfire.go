@@ -187,5 +187,9 @@ func (f *fire) results(end *sim.Final) (map[string]any, error) {
 			}
 		}
 	}
-	return map[string]any{"trees": trees, "burnt": lost, "burnt_share": float64(lost) / float64(max(trees, 1)), "crossed": crossed}, nil
+	var share any // no value without trees
+	if trees > 0 {
+		share = float64(lost) / float64(trees)
+	}
+	return map[string]any{"trees": trees, "burnt": lost, "burnt_share": share, "crossed": crossed}, nil
 }

@@ -311,6 +311,7 @@ func TestTotalsAreExactAndHaveARowForEachStep(t *testing.T) {
 			for _, v := range all {
 				sum.Add(sum, big.NewFloat(v))
 			}
+			want = sim.Tally{Min: math.NaN(), Max: math.NaN()}
 			if len(all) > 0 {
 				want = sim.Tally{Count: int64(len(all)), Min: slices.Min(all), Max: slices.Max(all)}
 				want.Sum, _ = sum.Float64()
@@ -334,8 +335,12 @@ func TestTotalsAreExactAndHaveARowForEachStep(t *testing.T) {
 			sim.OnPhase(k, sim.DefinePhase(b, "read"), func(c *sim.Context, _ *body) {
 				n := c.Step()
 				got := [...]sim.Tally{each.Read(c), each.Previous(c), whole.Read(c)}
-				if want := [...]sim.Tally{tally(added[n]), tally(added[max(n-1, 0):n]...), tally(added[:n+1]...)}; got != want {
+				if want := [...]sim.Tally{tally(added[n]), tally(added[max(n-1, 0):n]...), tally(added[:n+1]...)}; fmt.Sprint(got) != fmt.Sprint(want) {
 					t.Errorf("step %d: got %v, want %v", n, got, want)
+				}
+				// A state may keep the mean, so its bits must be those of every processor.
+				if mean := got[0].Mean(); (math.Float64bits(mean) == math.Float64bits(math.NaN())) != (len(added[n]) == 0) {
+					t.Errorf("step %d: %d numbers have the mean %v", n, len(added[n]), mean)
 				}
 			})
 		})

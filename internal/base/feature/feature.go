@@ -102,10 +102,13 @@ const (
 	ZeroInLines   = "zero in a table of lines"
 )
 
+// Total is reported by every model that has a sim.Total.
+const Total = "total"
+
 // The features of stored work, which no setup reports.
 const (
 	// Fork is work that is forked or split.
 	Fork = "fork"
-	// ZeroOfSample is a 0 in a sweep's row that may be a statistic of a sample without values.
+	// ZeroOfSample is a 0 in a sweep's row that may be a statistic of a sample or total without values.
 	ZeroOfSample = "zero of a sample"
 )

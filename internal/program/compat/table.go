@@ -62,5 +62,6 @@ func since14() []correction {
 		row(v15, "the default timeout of tracks", "tracker", "kalman"),
 		row(v15, "the limit on spawning at one instant", "spawn of its own kind"),
 		row(v15, "routes between stations that were rounded down", "routes that add up to almost 1"),
+		row(v15, "the mean, least and greatest of an empty total", "total + zero of a sample"),
 	}
 }
