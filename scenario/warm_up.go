@@ -14,9 +14,36 @@ const warmUpKey = "warm_up"
 // readWarmUp must follow readEnd. It leaves the key to a model that has a section of that name.
 func (l *loader) readWarmUp() {
 	l.warmUp = 0
-	if r := l.reader(); r == nil || !slices.Contains(r.Sections(), warmUpKey) {
+	if l.hasWarmUpKey() {
 		l.readOverridable(warmUpKey, "", l.takeWarmUp)
 	}
+}
+
+func (l *loader) hasWarmUpKey() bool {
+	r := l.reader()
+	return r == nil || !slices.Contains(r.Sections(), warmUpKey)
+}
+
+// WarmUpOfForks returns the override with which forks count from their checkpoint, or "" if the
+// scenario says otherwise. A warm-up that was over before the checkpoint says nothing about forks if
+// it lies within original, the warm-up of the checkpoint's run. It is for package sweep.
+func (t *Template) WarmUpOfForks(checkpoint, original sim.Time) string {
+	l := t.first
+	isInherited := 0 < l.warmUp && l.warmUp <= original && l.warmUp < checkpoint
+	isGiven := l.root.Present(warmUpKey) != nil && !isInherited
+	// Iterations say themselves what counts, and a warm-up would change those of road traffic.
+	iterates := l.scenario.Program != nil && len(l.scenario.Program.Iterations()) > 0
+	if checkpoint == 0 || isGiven || iterates || t.VariesWarmUp() || !l.hasWarmUpKey() {
+		return ""
+	}
+	return warmUpKey + "=" + checkpoint.String()
+}
+
+// VariesWarmUp reports whether warm_up is among the factors.
+func (t *Template) VariesWarmUp() bool { return t.first.variesWarmUp() }
+
+func (l *loader) variesWarmUp() bool {
+	return slices.ContainsFunc(l.factors, func(f *factor) bool { return f.Path == warmUpKey })
 }
 
 // WarmUp returns the value of the key warm_up, or 0.
@@ -49,7 +76,7 @@ func (l *loader) checkWarmUp(end sim.Time) {
 
 // fixedWarmUp returns the warm-up that all points of a sweep share, or 0 if the sweep varies it.
 func (l *loader) fixedWarmUp() sim.Time {
-	if slices.ContainsFunc(l.factors, func(f *factor) bool { return f.Path == warmUpKey }) {
+	if l.variesWarmUp() {
 		return 0
 	}
 	return l.warmUp
@@ -57,5 +84,6 @@ func (l *loader) fixedWarmUp() sim.Time {
 
 func warmUpSchema() object {
 	return withDoc(object{"anyOf": []any{durationSchema(), dateSchema()}},
-		"The time from which all statistics are collected, such as \"2 h\". It must be before the end.")
+		"The time from which all statistics are collected, such as \"2 h\". It must be before the end. "+
+			"Forks count from their checkpoint on, unless it is later or 0.")
 }

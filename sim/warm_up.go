@@ -19,7 +19,8 @@ type remarks struct {
 	reviewed bool
 }
 
-// WarmUp returns the time from which the statistics count: the scenario's warm_up, or 0.
+// WarmUp returns the time from which the statistics count: the scenario's warm_up, or 0. In a
+// sweep of forks it is by default the time of the checkpoint.
 func (f *Final) WarmUp() Time {
 	if f.Program == nil {
 		return 0
@@ -51,13 +52,16 @@ func (f *Final) WholeRun(results ...string) {
 // such as params.warmup. It returns the later of that time and WarmUp, from which the results then
 // count. The run fails if the parameter overrules the scenario's warm_up.
 func (f *Final) LaterWarmUp(param string, own Time) Time {
-	if 0 < f.WarmUp() && f.WarmUp() < own {
+	if 0 < f.WarmUp() && f.WarmUp() < own && !f.countsFromFork() {
 		f.Warn(warning.Refused, param,
 			"the model's results are collected from %v, since %s is later than warm_up (%v): set %s to 0 s",
 			own, param, f.WarmUp(), param)
 	}
 	return max(own, f.WarmUp())
 }
+
+// countsFromFork reports whether the warm-up is the past that a fork shares with the other forks.
+func (f *Final) countsFromFork() bool { return f.WarmUp() > 0 && f.WarmUp() == f.Program.Fork.At }
 
 // Warnf is Warn with the code "other", and without a subject.
 func (f *Final) Warnf(format string, args ...any) { f.Warn(warning.Other, "", format, args...) }
@@ -92,15 +96,20 @@ func (p *Program) resultsAfterWarmUp(f *Final) (map[string]any, error) {
 	}
 	f.hasReadSums.Store(false) // The reviews of package sim have read states too.
 	results, err := p.results(f)
+	uncounted := "the warm-up"
+	if f.countsFromFork() {
+		uncounted = "the time before the checkpoint"
+	}
 	switch {
 	case len(f.remarks.wholeRun) > 0:
 		f.Warn(warning.WarmUp, "results",
-			"these results cover the whole run, including the warm-up: %s",
-			strings.Join(f.remarks.wholeRun, ", "))
+			"these results cover the whole run, including %s: %s",
+			uncounted, strings.Join(f.remarks.wholeRun, ", "))
 	case f.hasReadSums.Load() && !f.remarks.reviewed:
 		f.Warn(warning.WarmUp, "results",
 			"model %s computes results from the states of its entities or from a total of "+
-				"DefineTotal, which may include the warm-up: compute those from series, or declare them with Final.WholeRun", p.Model.Name)
+				"DefineTotal, which may include %s: compute those from series, or declare them with Final.WholeRun",
+			p.Model.Name, uncounted)
 	}
 	return results, err
 }

@@ -39,8 +39,8 @@ func fork(p *sim.Program, o Options, state []byte) (*Recorder, error) {
 	}
 	if s.warmUp != r.warmUp && r.warmUp <= s.now {
 		return nil, &ChangeError{What: "warm-up", Saved: s.warmUp.String(), Asked: r.warmUp.String(),
-			Remedy: "that time has passed: leave warm_up unchanged, " +
-				"or set it to the time of the checkpoint or later"}
+			Remedy: "that time has passed: remove warm_up to count from the checkpoint on, " +
+				"set it to a later time, or set it to 0 to keep all that the original run has counted"}
 	}
 	if err := r.adoptEditions(s); err != nil {
 		return nil, err

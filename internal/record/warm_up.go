@@ -12,6 +12,17 @@ func (r *Recorder) counts(o *sim.Observation) bool {
 	return o.Time >= r.warmUp || (int(o.Series) < len(r.series) && r.series[o.Series].throughout)
 }
 
+// WarmUp returns the end of the warm-up in a state that Save has returned, or 0.
+func WarmUp(state []byte) (sim.Time, error) {
+	all, err := openState(state)
+	if err != nil {
+		return 0, err
+	}
+	var s saved
+	err = s.readRun(all)
+	return s.warmUp, err
+}
+
 // countsThroughout reports whether a series is exempt from a warm-up of iterations.
 func countsThroughout(p *sim.Program, series string) bool {
 	return slices.ContainsFunc(p.Iterations(), func(it sim.Iterations) bool {

@@ -47,7 +47,7 @@ var errReplayFirst = errors.New("the original run must be repeated before the fo
 // replayIfLikely spares a large fork errReplayFirst if it lacks rows of a sim.FullTable, since a
 // model declares such a table in order to read it. s may be nil.
 func (s *Snapshot) replayIfLikely(ctx context.Context, fork *host.Simulation) {
-	if s == nil || !s.isLarge.Load() || !fork.Program.ReadsStates() {
+	if !s.countsPast(fork.Program) || !s.isLarge.Load() || !fork.Program.ReadsStates() {
 		return
 	}
 	for i, series := range fork.Program.Series {

@@ -14,13 +14,14 @@ import (
 // demand.
 type measured struct {
 	*record.Recorder
+	// past is nil unless rows from before a checkpoint count.
 	past func() (*record.Recorder, error)
 	err  error
 }
 
 // Rows implements sim.Measured.
 func (m *measured) Rows(series int, yield func(sim.Time, sim.EntityID, []byte) bool) {
-	if m.LacksRows(series) && m.err == nil {
+	if m.past != nil && m.LacksRows(series) && m.err == nil {
 		var past *record.Recorder
 		if past, m.err = m.past(); m.err == nil {
 			m.PrependRows(series, past)
@@ -28,6 +29,9 @@ func (m *measured) Rows(series int, yield func(sim.Time, sim.EntityID, []byte) b
 	}
 	m.Recorder.Rows(series, yield)
 }
+
+// countsPast reports whether the statistics of a fork include time before the checkpoint. s may be nil.
+func (s *Snapshot) countsPast(fork *sim.Program) bool { return s != nil && fork.WarmUp < s.At }
 
 // pastRows is replay for the results of a fork, which still holds its final states.
 func (s *Snapshot) pastRows(ctx context.Context, fork *sim.Program) (*record.Recorder, error) {

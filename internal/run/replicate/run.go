@@ -125,7 +125,10 @@ func (o *Options) run(ctx context.Context, setup Setup, readsPast bool) (Result,
 	if r.Early, err = early.finish(out.End); err != nil {
 		return Result{}, err
 	}
-	m := &measured{Recorder: recorder, past: func() (*record.Recorder, error) { return o.From.pastRows(ctx, p) }}
+	m := &measured{Recorder: recorder}
+	if o.From.countsPast(p) {
+		m.past = func() (*record.Recorder, error) { return o.From.pastRows(ctx, p) }
+	}
 	r.WarmUp = p.WarmUp
 	r.Entities = out.Entities
 	r.Timeline = timelineOf(p, recorder)

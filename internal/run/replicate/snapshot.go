@@ -1,6 +1,7 @@
 package replicate
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strconv"
@@ -25,6 +26,8 @@ type Snapshot struct {
 
 	Number uint64
 	At     sim.Time
+	// WarmUp is the time from which the checkpoint's run has counted.
+	WarmUp sim.Time
 
 	// image lacks the data of its chunks if they are in a file.
 	image saved.Image
@@ -87,6 +90,9 @@ func newSnapshot(
 	if s.sent, s.gone, err = record.Journal(image.Recording); err != nil {
 		return nil, damaged(err)
 	}
+	if s.WarmUp, err = record.WarmUp(image.Recording); err != nil {
+		return nil, damaged(err)
+	}
 	return s, nil
 }
 
@@ -120,6 +126,9 @@ func (s *Snapshot) open(setup Setup, trim func(*sim.Program)) (simulation *host.
 	if err != nil {
 		return nil, err
 	}
+	p.Fork.At = s.At
+	// What the original run has left out of its statistics is gone.
+	p.WarmUp = cmp.Or(p.WarmUp, s.WarmUp)
 	s.noteSize(p)
 	now := shapeOf(p)
 	trim(p)
