@@ -4,8 +4,6 @@ import "unsafe"
 
 // ForkHooks is the part of a Program that only a fork uses.
 type ForkHooks struct {
-	// At is the time of the checkpoint that the program starts from. Only results may depend on it.
-	At Time
 	// Handlers holds the functions that OnFork was given, and those of resources, in order.
 	Handlers []ForkHandler
 	// HasOwnHandler is set if the model has called OnFork.

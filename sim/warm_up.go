@@ -61,7 +61,9 @@ func (f *Final) LaterWarmUp(param string, own Time) Time {
 }
 
 // countsFromFork reports whether the warm-up is the past that a fork shares with the other forks.
-func (f *Final) countsFromFork() bool { return f.WarmUp() > 0 && f.WarmUp() == f.Program.Fork.At }
+func (f *Final) countsFromFork() bool {
+	return f.WarmUp() > 0 && f.WarmUp() == Time(f.Program.origin.At)
+}
 
 // Warnf is Warn with the code "other", and without a subject.
 func (f *Final) Warnf(format string, args ...any) { f.Warn(warning.Other, "", format, args...) }

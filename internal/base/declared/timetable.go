@@ -170,6 +170,8 @@ func (all *Timetables) Of(event, kind uint16) *Timetable {
 // Origin is the program of the run from which a fork branches off. Its setup has the model of the
 // fork, but the parameters and the end of that run. SetUp is nil outside a fork.
 type Origin struct {
+	// At is the sim.Time of the checkpoint.
+	At         int64
 	Timetables Timetables
 	// SetUp returns a new *sim.Program.
 	SetUp func() (any, error)

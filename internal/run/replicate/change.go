@@ -69,6 +69,7 @@ func (o *original) admit(p *sim.Program, now shape) error {
 	hooks.Adapters = plan.Adapters
 	// The restore must not take the fork's parameters for an edit of setup.
 	*p.Declared().Origin = declared.Origin{
+		At:         int64(o.at),
 		Timetables: o.timetables,
 		SetUp:      func() (any, error) { return o.programWith(nil) },
 	}

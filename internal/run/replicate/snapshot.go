@@ -126,7 +126,6 @@ func (s *Snapshot) open(setup Setup, trim func(*sim.Program)) (simulation *host.
 	if err != nil {
 		return nil, err
 	}
-	p.Fork.At = s.At
 	// What the original run has left out of its statistics is gone.
 	p.WarmUp = cmp.Or(p.WarmUp, s.WarmUp)
 	s.noteSize(p)
