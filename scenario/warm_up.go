@@ -25,11 +25,11 @@ func (l *loader) hasWarmUpKey() bool {
 }
 
 // WarmUpOfForks returns the override with which forks count from their checkpoint, or "" if the
-// scenario says otherwise. A warm-up that was over before the checkpoint says nothing about forks if
-// it lies within original, the warm-up of the checkpoint's run. It is for package sweep.
+// scenario says otherwise. original is the warm-up of the checkpoint's run, which says nothing about
+// forks once it is over. WarmUpOfForks is for package sweep.
 func (t *Template) WarmUpOfForks(checkpoint, original sim.Time) string {
 	l := t.first
-	isInherited := 0 < l.warmUp && l.warmUp <= original && l.warmUp < checkpoint
+	isInherited := 0 < l.warmUp && l.warmUp == original && l.warmUp < checkpoint
 	isGiven := l.root.Present(warmUpKey) != nil && !isInherited
 	// Iterations say themselves what counts, and a warm-up would change those of road traffic.
 	iterates := l.scenario.Program != nil && len(l.scenario.Program.Iterations()) > 0
