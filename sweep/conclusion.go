@@ -15,6 +15,6 @@ func (s *display) conclude() string {
 // lead returns the plain lines with which a terminal, the report, a notebook and the overview of a
 // cluster open. The first one stands out. It reads only what the summary's JSON has.
 func (s *Summary) lead() []string {
-	lines := []string{s.Conclusion}
+	lines := []string{s.Conclusion, s.Fork.sentence()}
 	return slices.DeleteFunc(lines, func(line string) bool { return line == "" })
 }

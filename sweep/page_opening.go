@@ -112,7 +112,7 @@ func (p *page) addAnswers() {
 		plots = p.addCards()
 		p.Reading = joinWords(p.Reading, p.aboutOtherAnswers(p.answerNames))
 	}
-	if p.WarmUp > 0 {
+	if p.WarmUp > 0 && p.Fork == nil {
 		p.Reading += " Statistics are collected from " + p.WarmUpText() + ", the end of the warm-up."
 	}
 	lead := min(len(plots), openingPlots)

@@ -32,6 +32,8 @@ type Summary struct {
 	// WarmUp is the simulated time from which the statistics of each run count, in seconds. It is 0
 	// if the sweep varies it.
 	WarmUp float64 `json:"warm_up_s,omitempty"`
+	// Fork is nil unless the runs start from a checkpoint.
+	Fork *Fork `json:"fork,omitempty"`
 	// Runs counts the replications in the table.
 	Runs int `json:"runs"`
 	// Failed counts those of Runs that have failed.
@@ -245,7 +247,7 @@ func (s *display) print(w io.Writer, format string, decision *Decision, width in
 		}
 	}
 	warmUp := ""
-	if s.WarmUp > 0 {
+	if s.WarmUp > 0 && s.Fork == nil {
 		warmUp = fmt.Sprintf(", each counted after a warm-up of %v", sim.FromSeconds(s.WarmUp))
 	}
 	fmt.Fprintf(t, "%s: model %s, seed %d, %s runs%s%s\n", summary.OneLine(s.Scenario),

@@ -198,7 +198,7 @@ func (w *writer) warnings(ctx context.Context) (list []string) {
 	if text := w.Sweep.Spec.ForkNote; text != "" {
 		add(warning.OtherProgram, "", "%s", text)
 	}
-	if fork := w.Sweep.fork; fork != nil && len(s.Tables) > 0 {
+	if fork := w.Sweep.fork; fork != nil && len(s.Tables) > 0 && w.Sweep.warmUp() < fork.At {
 		add(warning.IncompleteOutput, "sweep.tables",
 			"the kept tables have the rows from the checkpoint at %v on, although the results cover "+
 				"the whole run; the earlier rows are in the output of the original run", fork.At)

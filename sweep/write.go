@@ -140,7 +140,8 @@ func (d *Drive) newWriter() *writer {
 		Confidence: s.Confidence, Runs: d.runs, Failed: d.failed, Partial: d.finished < d.planned,
 		Outputs: s.order(maps.Keys(d.columns), nil), Failures: []*Failure{}, Factors: t.Factors,
 		Points: make([]Point, 0, d.finished+len(d.unfinished)), ExtraFiles: s.extraFiles(),
-		WarmUp: t.WarmUp.Seconds(), AcceptWarnings: t.AcceptWarnings, overrides: s.Spec.overrides(),
+		WarmUp: s.warmUp().Seconds(), Fork: s.describeFork(),
+		AcceptWarnings: t.AcceptWarnings, overrides: s.Spec.overrides(),
 	}}
 	if len(s.KeepTables) > 0 && d.runs > d.failed {
 		w.summary.Tables = dataset.Dirs(s.KeepTables)
