@@ -34,6 +34,13 @@ func (w *writer) beginAnalyses(ctx context.Context, dir string) (err error) {
 	} else if w.Sweep.block > 1 {
 		w.analyses = append(w.analyses, &sensitivityWriter{writer: w, means: map[string][]float64{}})
 	}
+	if w.Sweep.Template.IsSample() {
+		c, err := w.newSampler(ctx)
+		if err != nil {
+			return err
+		}
+		w.analyses = append(w.analyses, c)
+	}
 	w.addOpener()
 	if w.Sweep.Baseline != nil {
 		c, err := w.newComparer(ctx, dir)

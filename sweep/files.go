@@ -26,6 +26,9 @@ func (s *Sweep) extraFiles() (names []string) {
 	if len(s.OverTime) > 0 {
 		names = append(names, bandsFile)
 	}
+	if s.Template.IsSample() {
+		names = append(names, sampleFile)
+	}
 	if s.Fit != nil {
 		names = append(names, fitFile)
 	} else if s.block > 1 {
@@ -38,5 +41,6 @@ func (s *Sweep) extraFiles() (names []string) {
 func possibleFiles() []string {
 	return filesWith([]string{
 		tidyFile, tidyColumnsFile, compareFile, bandsFile, sensitivityFile, fitFile, linksMapFile, linksFile,
+		sampleFile,
 	})
 }

@@ -127,7 +127,7 @@ func (s *section) boxes(y report.Axis) report.Chart {
 		if q.P05 <= 0 {
 			y.Log = false
 		}
-		marks = append(marks, report.Mark{X: float64(i), Y: float64(q.P50), Low: float64(q.P05), High: float64(q.P95), BoxLow: float64(q.P25), BoxHigh: float64(q.P75)})
+		marks = append(marks, q.box(float64(i)))
 	}
 	return report.Chart{
 		Title: "Spread of single runs", Caption: "Median, quartiles, and 5th to 95th percentile. " + s.share(len(rows)),

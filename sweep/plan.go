@@ -88,6 +88,8 @@ func (s *Sweep) ownMemory(outputs int) int64 {
 	means := int64(0)
 	if s.block > 1 {
 		means = points * int64(outputs) * perSampleValue
+	} else if s.Template.IsSample() {
+		means = min(points*int64(s.Fewest), maxSample) * int64(outputs) * perSampleValue
 	}
 	return int64(m.HeapInuse) + means + points*(perPoint+factors*perValue) + cells*perPageCell +
 		rows*(fixedColumns+factors+int64(outputs))*perRunCell +

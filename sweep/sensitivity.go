@@ -20,6 +20,8 @@ type Sensitivity struct {
 	Output string `json:"output"`
 	// Effects begin with the parameter that matters most.
 	Effects []Effect `json:"effects"`
+	// Chance is nil in the design morris, and if all points share their random numbers.
+	Chance *Chance `json:"chance,omitempty"`
 }
 
 // Effect has the Sobol indices First and Total in the design saltelli, and the other measures in
@@ -75,12 +77,12 @@ type sensitivityWriter struct {
 	// means has the mean of each output by point, or NaN.
 	means map[string][]float64
 	// steps is the result of morrisSteps, in the design morris.
-	steps [][]float64
+	steps  [][]float64
+	chance chanceWatch
 }
 
-func (*sensitivityWriter) addRow(Row) {}
-
 func (w *sensitivityWriter) addPoint(_ context.Context, p *Point) error {
+	w.addNoise(p)
 	for name, o := range p.Outputs {
 		if w.means[name] == nil {
 			w.means[name] = slices.Repeat([]float64{math.NaN()}, len(w.counts))
@@ -109,7 +111,7 @@ func (w *sensitivityWriter) finish(_ context.Context, dir string) error {
 			gaps = append(gaps, name)
 		}
 		if effects != nil {
-			s.Sensitivity = append(s.Sensitivity, Sensitivity{name, effects})
+			s.Sensitivity = append(s.Sensitivity, Sensitivity{name, effects, w.chanceIn(name)})
 		} else if blocks > 1 {
 			constant = append(constant, name)
 		}
@@ -126,17 +128,23 @@ func (w *sensitivityWriter) finish(_ context.Context, dir string) error {
 	return w.writeEffects(dir)
 }
 
+// completeBlocks returns the means in the blocks that have all their values, and their numbers.
+func (w *sensitivityWriter) completeBlocks(means []float64) (blocks [][]float64, numbers []int) {
+	size := w.Sweep.block
+	for i := range len(means) / size {
+		if y := means[i*size:][:size]; !slices.ContainsFunc(y, func(x float64) bool { return !finite(x) }) {
+			blocks = append(blocks, y)
+			numbers = append(numbers, i)
+		}
+	}
+	return blocks, numbers
+}
+
 // effects returns the ranked effects on an output, if it has any, and the number of blocks that
 // have all their values.
 func (w *sensitivityWriter) effects(means []float64) (list []Effect, complete int) {
 	s := w.Sweep
-	var blocks [][]float64
-	var numbers []int
-	for i := range len(means) / s.block {
-		if y := means[i*s.block:][:s.block]; !slices.ContainsFunc(y, func(x float64) bool { return !finite(x) }) {
-			blocks, numbers = append(blocks, y), append(numbers, i)
-		}
-	}
+	blocks, numbers := w.completeBlocks(means)
 	estimate := func(m stats.Moments) *Estimate { return new(studentEstimate(m, s.Confidence)) }
 	for axis, paths := range s.Template.Axes() {
 		e := Effect{Parameter: strings.Join(paths, " + ")}
@@ -161,7 +169,7 @@ func (w *sensitivityWriter) effects(means []float64) (list []Effect, complete in
 }
 
 func (w *sensitivityWriter) writeEffects(dir string) (err error) {
-	measures := "total total_low total_high first first_low first_high"
+	measures := "total total_low total_high first first_low first_high " + chanceColumns
 	if w.Sweep.Design == morrisDesign {
 		measures = "mu_star mu_star_low mu_star_high mu mu_low mu_high sigma"
 	}
@@ -179,6 +187,8 @@ func (w *sensitivityWriter) writeEffects(dir string) (err error) {
 			}
 			if e.Sigma != nil {
 				cells = append(cells, float64(*e.Sigma))
+			} else {
+				cells = append(cells, of.Chance.cells()...)
 			}
 			if err := t.Write(cells); err != nil {
 				return err
@@ -192,7 +202,7 @@ func (w *sensitivityWriter) writeEffects(dir string) (err error) {
 func (s *display) sensitivityFindings() []finding {
 	measures := s.measures()
 	text := "The total index is the share of an output's variance to which a parameter contributes; " +
-		"the first-order index is the share that it causes alone."
+		"the first-order index is the share that it causes alone. " + s.aboutChance()
 	if s.Design == morrisDesign {
 		text = "An effect is the change of an output over the range of a parameter. " +
 			"A large spread means that it is not linear, or depends on other parameters or on chance."
@@ -261,6 +271,7 @@ func (s *display) effectsFinding(of Sensitivity) finding {
 		}
 		f.Rows = append(f.Rows, row)
 	}
+	f.Rows = append(f.Rows, of.Chance.rows()...)
 	return f
 }
 

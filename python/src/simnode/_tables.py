@@ -31,6 +31,7 @@ _TEXTS = {
     "series.labels": "name label kind unit",
     "events": "priority kind event payload log",
     "points": "output",
+    "sample": "output",
     "runs": "digest error",
     "failed": "error command",
     "compare": "output verdict advice",
@@ -41,8 +42,10 @@ _FLOATS = {
     "series": _STATISTICS,
     "series.labels": _STATISTICS,
     "points": f"{_STATISTICS} nonzero_share_high",
+    "sample": f"{_STATISTICS} nonzero_share_high",
     "compare": "difference stderr low high joint_low joint_high margin nonzero_share_high",
     "sensitivity": "total total_low total_high first first_low first_high "
+    "chance chance_low chance_high chance_in_means chance_in_means_low chance_in_means_high "
     "mu_star mu_star_low mu_star_high mu mu_low mu_high sigma",
     "fit": "objective",
 }
