@@ -106,7 +106,7 @@ func (p *page) addAnswers() {
 	if p.opensWithDecision() {
 		p.Decision = decide(p.display)
 		p.sortWarnings(p.Decision.Warnings, p.chooseAnswers(mostColumns))
-		plots = p.responses()
+		plots = append(p.samplePlots(), p.responses()...)
 	} else {
 		p.sortWarnings(p.Warnings, p.answerNames)
 		plots = p.addCards()
@@ -212,6 +212,9 @@ func (p *page) addEffects() (plots []report.Figure) {
 				}
 				c.Lines = append(c.Lines, withoutParams(e.Parameter)+": "+size)
 			}
+			if of.Chance != nil {
+				c.Lines = append(c.Lines, of.Chance.cardLine())
+			}
 			plots = append(plots, p.effectsChart(of).Figure())
 		}
 		p.Cards = append(p.Cards, c)
@@ -221,6 +224,7 @@ func (p *page) addEffects() (plots []report.Figure) {
 		measure = "the mean size of the answer's change over the range of a parameter"
 	}
 	p.Reading = "Each value is " + measure + ", with its " + p.Level + " confidence interval."
+	p.Reading = joinWords(p.Reading, p.aboutChance())
 	return plots
 }
 

@@ -294,6 +294,9 @@ func (s *display) printResults(w io.Writer, format string) {
 	switch {
 	case s.Fit != nil || len(s.Sensitivity) > 0:
 		points = nil // They are only the way to the findings.
+	case s.isSample() && s.Comparison == nil:
+		s.sampleListing().print(w)
+		points = nil
 	case format == summary.Short && len(s.Points) == 1:
 		s.printAnswers(w, outputs)
 	default:
