@@ -132,11 +132,11 @@ func (c *comparer) addPoint(_ context.Context, p *Point) error {
 	s := c.Sweep
 	key := c.key(*p)
 	unmatched := false
+	c.screen(p)
 	for _, name := range c.summary.Outputs {
 		o := p.Outputs[name]
 		here := c.current[name].settled()
 		base := c.known[c.Baseline][name].settled()
-		c.screen(name, p.Point, o)
 		cells := []any{name, o.N, nil, nil, nil, nil, nil, nil, "baseline"}
 		var margin Margin
 		var bound Number

@@ -14,14 +14,18 @@ const (
 	mostColumns = 12
 	// mostRows is how many alternatives a table of decision lists in full.
 	mostRows = 30
+	// mostUnbeaten is how many of more alternatives it lists because no other beats them. A brief
+	// summary has the outputs of that many first points.
+	mostUnbeaten = maxLines
 	// mostAtEnd is how many of more alternatives it lists at one end of an answer's range.
 	mostAtEnd = 5
 )
 
 // These are the values of DecisionCell.Mark.
 const (
-	bestMark = "best"
-	tiedMark = "tied"
+	bestMark      = "best"
+	tiedMark      = "tied"
+	undecidedMark = "undecided"
 )
 
 // noValue is the DecisionCell.Value of an answer that no run has given.
@@ -35,9 +39,11 @@ const marginSign = "†"
 // it. Its texts are plain and ready to show. They may hold users' text, which the caller escapes.
 type Decision struct {
 	// Lead stands above the table. It begins with Summary.Conclusion, if there is one.
-	Lead    []string         `json:"lead,omitempty"`
-	Columns []DecisionColumn `json:"columns"`
-	Rows    []DecisionRow    `json:"rows"`
+	Lead []string `json:"lead,omitempty"`
+	// RowHeading stands above the names of the rows.
+	RowHeading string           `json:"row_heading,omitempty"`
+	Columns    []DecisionColumn `json:"columns"`
+	Rows       []DecisionRow    `json:"rows"`
 	// Notes say how to read the table, and what it leaves out.
 	Notes []string `json:"notes,omitempty"`
 	// Warnings are those of Summary.Warnings that do not stand at rows.
@@ -72,7 +78,8 @@ type DecisionCell struct {
 	Value string `json:"value"`
 	// Interval is like "[2.91, 2.95]" or "in every run", or empty.
 	Interval string `json:"interval,omitempty"`
-	// Mark is "best", "tied" for each of several alternatives that may be the best, or empty.
+	// Mark is "best", "tied" for each of several equal alternatives that are the best, "undecided" for
+	// each of several that may be the best, or empty.
 	Mark string `json:"mark,omitempty"`
 	// Difference is that from the baseline with its joint interval, as in "+2.3 [-1.5, +6.0]".
 	Difference string `json:"difference,omitempty"`
@@ -103,6 +110,35 @@ type decisionBuilder struct {
 	answers []string
 	// listed has the index in Points of each row.
 	listed []int
+	// formats has, by answer, the format of its values.
+	formats map[string]numberFormat
+	// differenceFormats has, by answer, the format of its differences.
+	differenceFormats map[string]numberFormat
+}
+
+// newDecisionBuilder needs a summary that has points and outputs.
+func newDecisionBuilder(s *display) *decisionBuilder {
+	b := &decisionBuilder{
+		display: s, answers: s.chooseAnswers(mostColumns),
+		formats: map[string]numberFormat{}, differenceFormats: map[string]numberFormat{},
+	}
+	b.listed = b.chooseRows()
+	for _, name := range b.answers {
+		var values, differences []Estimate
+		for _, index := range b.listed {
+			o := s.Points[index].Outputs[name]
+			if o == nil {
+				continue
+			}
+			values = append(values, o.Estimate)
+			if o.Difference != nil {
+				differences = append(differences, o.Difference.jointly())
+			}
+		}
+		b.formats[name] = formatOf(values)
+		b.differenceFormats[name] = formatOf(differences)
+	}
+	return b
 }
 
 // NewDecision returns the table of a summary, which may have been read from JSON. The table has no
@@ -113,9 +149,8 @@ func decide(s *display) Decision {
 	if len(s.Points) == 0 || len(s.Outputs) == 0 {
 		return Decision{Columns: []DecisionColumn{}, Rows: []DecisionRow{}, Warnings: s.Warnings}
 	}
-	b := &decisionBuilder{display: s, answers: s.chooseAnswers(mostColumns)}
-	b.listed = b.chooseRows()
-	d := Decision{Lead: s.lead()}
+	b := newDecisionBuilder(s)
+	d := Decision{Lead: s.lead(), RowHeading: "Alternative"}
 	for _, name := range b.answers {
 		d.Columns = append(d.Columns, b.column(name))
 	}
@@ -137,6 +172,11 @@ func (s *Summary) opensWithDecision() bool {
 
 func (b *decisionBuilder) better(name string) sim.Better { return titles.Find(b.Titles, name).Better }
 
+// preferred returns the answers that say what is better.
+func (b *decisionBuilder) preferred() []string {
+	return slices.DeleteFunc(slices.Clone(b.answers), func(name string) bool { return b.better(name) == "" })
+}
+
 // isWhole reports whether every point has a row.
 func (b *decisionBuilder) isWhole() bool { return len(b.listed) == len(b.Points) }
 
@@ -147,7 +187,9 @@ func (b *decisionBuilder) chooseRows() (listed []int) {
 			return []int{best}
 		}
 	}
-	if len(b.Points) > mostRows {
+	// Nothing shows that an alternative is beaten in an answer that does not say what is better.
+	isOpen := len(b.Unbeaten) > 0 && len(b.preferred()) < len(b.answers)
+	if len(b.Points) > mostUnbeaten || (len(b.Points) > mostRows && !isOpen) {
 		return b.leadingRows()
 	}
 	for i := range b.Points {
@@ -156,9 +198,14 @@ func (b *decisionBuilder) chooseRows() (listed []int) {
 	return listed
 }
 
-// leadingRows returns the baseline and the points at the better end of each answer, or at both ends
-// if neither is better. The points that lead in the first answer come first.
+// leadingRows returns the baseline, the unbeaten points, and the points at the better end of each
+// answer, or at both ends if neither is better. The points that lead in the first answer come first.
 func (b *decisionBuilder) leadingRows() (listed []int) {
+	for _, number := range b.listedUnbeaten() {
+		if index, found := b.indexOf(number); found {
+			listed = append(listed, index)
+		}
+	}
 	if b.Comparison != nil {
 		if baseline, found := b.indexOf(b.Comparison.Baseline); found {
 			listed = append(listed, baseline)
@@ -245,28 +292,26 @@ func (b *decisionBuilder) cell(name string, o *Output) DecisionCell {
 	if o == nil || !finite(float64(o.Mean)) {
 		return DecisionCell{Value: noValue}
 	}
-	c := DecisionCell{Value: o.meanText(), Interval: o.intervalText(), Mark: b.mark(name, o)}
+	format := b.formats[name]
+	c := DecisionCell{Value: format.text(o.Mean), Interval: format.interval(o.Estimate), Mark: b.mark(name, o)}
 	if o.isUnseen() {
 		c.Interval = inEveryRun
 	}
 	if d := o.Difference; d != nil {
-		c.Difference = d.signedText()
+		c.Difference = b.differenceFormats[name].difference(d.jointly())
 		c.Verdict = d.plainVerdict()
 	}
 	return c
 }
 
 func (b *decisionBuilder) mark(name string, o *Output) string {
-	mayBeBest := o.MayBeLowest
-	if b.better(name) == sim.HigherIsBetter {
-		mayBeBest = o.MayBeHighest
-	}
-	count := b.Best[name].Count
-	switch {
-	case !mayBeBest || count == 0:
+	switch best := b.Best[name]; {
+	case !o.mayBeBest(b.better(name)) || best.Count == 0:
 		return ""
-	case count == 1:
+	case best.Count == 1:
 		return bestMark
+	case best.Tied:
+		return tiedMark
 	}
-	return tiedMark
+	return undecidedMark
 }

@@ -33,9 +33,32 @@ func (b *decisionBuilder) aboutRows() string {
 	case b.isWhole():
 		return ""
 	}
-	return fmt.Sprintf("These are %d of %s alternatives: the best in each answer, or the lowest and "+
-		"the highest if neither is better. All are in %s.",
-		len(b.listed), summary.Group(uint64(len(b.Points))), pointsFile)
+	which := "the best few in each answer"
+	if len(b.preferred()) < len(b.answers) {
+		which += ", or the lowest and the highest if neither is better"
+	}
+	leftOut := ""
+	switch n := len(b.Unbeaten); {
+	case n > mostUnbeaten:
+		count := summary.Group(uint64(n))
+		if n == maxUnbeaten {
+			count += " or more"
+		}
+		which = fmt.Sprintf("%d of the %s that no other beats in %s, and %s", mostUnbeaten, count,
+			b.allPreferred(), which)
+		leftOut = fmt.Sprintf(" The key unbeaten of %s lists %s of those.", summary.File, summary.Group(uint64(n)))
+	case n > 0 && len(b.preferred()) > 1:
+		which = "each that no other beats in " + b.allPreferred() + ", and " + which
+	}
+	return fmt.Sprintf("These are %d of %s alternatives: %s.%s All are in %s.",
+		len(b.listed), summary.Group(uint64(len(b.Points))), which, leftOut, pointsFile)
+}
+
+func (b *decisionBuilder) allPreferred() string {
+	if len(b.preferred()) == len(b.answers) {
+		return "all answers"
+	}
+	return "all answers that say what is better"
 }
 
 func (b *decisionBuilder) aboutMarks(d Decision) string {
@@ -60,7 +83,11 @@ func (b *decisionBuilder) aboutMarks(d Decision) string {
 		sentences = append(sentences, "“best”: every other alternative is clearly worse.")
 	}
 	if slices.Contains(marks, tiedMark) {
-		sentences = append(sentences, "“tied”: the runs cannot tell which of these is the best.")
+		sentences = append(sentences, "“tied”: these are equal, and every other alternative is clearly worse.")
+	}
+	if slices.Contains(marks, undecidedMark) {
+		sentences = append(sentences,
+			"“undecided”: the runs have not ruled these out, but they may still differ much.")
 	}
 	for i, c := range d.Columns {
 		if marked(d, i) > 0 && lacksValues(d, i) {

@@ -109,12 +109,12 @@ func TestTheBestAndItsTiesAreMarked(t *testing.T) {
 		fill            func(*Row)
 		want            string
 	}{
-		{"replications: 10", "lower", lucky, "tied tied tied -"},
+		{"replications: 10, common: false", "lower", lucky, "undecided undecided undecided -"},
 		{"replications: 10", "higher", lucky, "- - - best"},
 		{"replications: 10", "neither", lucky, "- - - -"},
 		{"replications: 10, common: true", "lower", lucky, "best - - -"},
 		{"replications: 10, common: true, baseline: 3", "lower", lucky, "best - - -"},
-		{"replications: 10, common: true", "lower", withoutFirst, "- tied tied -"},
+		{"replications: 10, common: true", "lower", withoutFirst, "- undecided undecided -"},
 		{"replications: 1", "lower", lucky, "- - - -"},
 		{"replications: 1", "lower", certain, "tied tied - -"},
 		{"replications: 1", "higher", certain, "- - best -"},
@@ -131,7 +131,7 @@ func TestTheBestAndItsTiesAreMarked(t *testing.T) {
 			t.Errorf("%s: got the notes %q", c.section, notes)
 		}
 		page := string(content(t, dir, summary.Page))
-		for _, mark := range []string{bestMark, tiedMark} {
+		for _, mark := range []string{bestMark, tiedMark, undecidedMark} {
 			if strings.Count(page, "<mark>"+mark) != strings.Count(c.want, mark) {
 				t.Errorf("%s: the page does not have the marks %q", c.section, c.want)
 			}
@@ -162,14 +162,15 @@ func TestAPartialSweepMarksNoBest(t *testing.T) {
 	check(t, d.recordUnfinished(t.Context()))
 	got, err := d.Write(t.Context(), t.TempDir())
 	check(t, err)
+	wantInOrder(t, got.Conclusion, "More runs are needed for a conclusion")
 	if marks := firstMarks(NewDecision(got)); !got.Partial || marks != "- -" || got.Best != nil {
 		t.Errorf("got the marks %q and the candidates %v, want none in a partial sweep", marks, got.Best)
 	}
 }
 
 func TestASmallDifferenceWithALongTailIsNotShownAsZero(t *testing.T) {
-	d := &Difference{Estimate: Estimate{Mean: 0.2}, Joint: [2]Number{-1, 28}}
-	if got := d.signedText(); got != "+0.2 [-1, +28]" {
+	e := Estimate{Mean: 0.2, Interval: [2]Number{-1, 28}}
+	if got := formatOf([]Estimate{e}).difference(e); got != "+0.2 [-1.0, +28.0]" {
 		t.Errorf("got %q", got)
 	}
 }

@@ -88,7 +88,7 @@ func (d Decision) print(w io.Writer, room int) {
 }
 
 func (d Decision) nameColumn(room int) textColumn {
-	column := textColumn{{"Alternative"}}
+	column := textColumn{{d.RowHeading}}
 	for _, row := range d.Rows {
 		lines := wrapName(row.Name, room)
 		if row.IsBaseline {

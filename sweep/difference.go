@@ -14,7 +14,7 @@ type observed struct {
 	// values has the first maxSample observations by their number, and NaN for a missing one.
 	values  []float64
 	margins margins
-	// certain is set if the runs draw no random numbers.
+	// certain is set if no random number can change the output.
 	certain bool
 	// ratio is nil unless the output is a ratio of sums. Estimates then come from settled.
 	ratio *ratioRuns
@@ -41,7 +41,7 @@ func (s *Sweep) observe(all observations, r Row) {
 	for name, o := range all {
 		o.observe(r.Replication, r.output(name))
 		o.ratio.add(r)
-		o.certain = o.certain || r.isCertain()
+		o.certain = o.certain || r.isCertain() || r.isFixed(name)
 		if m, has := r.Margins[name]; has {
 			o.margins.add(m)
 		}
@@ -66,6 +66,9 @@ func (o *observed) observe(replication int, value any) {
 		o.values[at] = (partner + o.last) / 2
 	}
 }
+
+// isExact reports whether a single run would tell the mean.
+func (o *observed) isExact() bool { return o.certain && o.units.N > 0 && o.units.Min == o.units.Max }
 
 // contrast is the difference between the means of an output at two points.
 type contrast struct {
@@ -142,6 +145,9 @@ func (s *Sweep) contrast(a, b *observed) contrast {
 // difference returns the mean at a point less that at another, with its intervals or its bound.
 func (s *Sweep) difference(here, base *observed) *Difference {
 	here, base = here.settled(), base.settled()
+	if here.isExact() && base.isExact() {
+		return s.exactDifference(here, base)
+	}
 	c := s.contrast(here, base)
 	d := &Difference{Estimate: s.estimateOf(c), Joint: c.interval(1 - s.risk())}
 	d.Margin = marginOf(here, base, d.Mean, d.Joint)
@@ -155,6 +161,19 @@ func (s *Sweep) difference(here, base *observed) *Difference {
 	d.Joint = noInterval()
 	d.Unseen = d.Mean == 0
 	d.NonzeroShareHigh = s.boundAfter(min(c.n, base.units.N))
+	return d
+}
+
+// exactDifference is difference for values that need no test, however few the runs are.
+func (s *Sweep) exactDifference(here, base *observed) *Difference {
+	mean := Number(here.units.Mean - base.units.Mean)
+	if math.Abs(float64(mean)) <= max(here.roundingError(), base.roundingError()) {
+		mean = 0
+	}
+	interval := [2]Number{mean, mean}
+	d := &Difference{N: s.contrast(here, base).n * s.runsPerObservation(), Mean: mean, Interval: interval}
+	d.Joint = interval
+	d.Margin = marginOf(here, base, mean, interval)
 	return d
 }
 

@@ -1,6 +1,8 @@
 package sweep
 
 import (
+	"slices"
+
 	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/sim"
 )
@@ -35,3 +37,16 @@ func (w *drawWatch) found() *bool {
 
 // isCertain reports whether the row shows that the runs of its point draw no random numbers.
 func (r Row) isCertain() bool { return r.Random != nil && !*r.Random }
+
+// fixedResults returns Row.Fixed: the scenario's own results whose formulas name no result of a run.
+func fixedResults(info *sim.ResultsInfo) (names []string) {
+	for _, name := range info.Own {
+		if sources, isKnown := info.Sources[name]; isKnown && len(sources) == 0 {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// isFixed reports whether the row shows that an output follows from the parameters alone.
+func (r Row) isFixed(name string) bool { return slices.Contains(r.Fixed, name) }

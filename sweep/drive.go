@@ -125,6 +125,8 @@ type Progress struct {
 	Estimates map[string]Estimate
 	// Titles is like Summary.Titles, for Estimates.
 	Titles []sim.ResultTitle `json:"-"`
+	// ShownUnits is like Summary.ShownUnits, for Estimates.
+	ShownUnits map[string]summary.ShownUnit `json:"-"`
 	// Timing comes from the pools of workers; Drive.Progress leaves it empty.
 	Timing Timing
 }
@@ -385,6 +387,7 @@ func (d *Drive) Progress() Progress {
 				p.Estimates[name] = t.estimate(name)
 			}
 			p.Titles = s.titleSet(t.own, t.units).Apply(slices.Sorted(maps.Keys(t.outputs)))
+			p.ShownUnits = t.shownUnits(p.Titles)
 		}
 	}
 	each := fewest

@@ -29,36 +29,6 @@ func (d *Difference) plainVerdict() string {
 	return verdict
 }
 
-// signedText returns the difference with its joint interval, as in "+2.3 [-1.5, +6.0]".
-func (d *Difference) signedText() string {
-	if !finite(float64(d.Mean)) {
-		return ""
-	}
-	text := Estimate{Mean: d.Mean, Interval: d.Joint}.meanText()
-	if d.Mean != 0 && strings.Trim(text, "0.") == "" { // A long tail makes the digits too coarse.
-		text = report.Rounded(float64(d.Mean))
-	}
-	if d.Mean > 0 {
-		text = "+" + text
-	}
-	return strings.TrimSpace(text + " " + d.signedInterval())
-}
-
-// signedInterval returns the joint interval, as in "[-1.5, +6.0]", or "" if there is none.
-func (d *Difference) signedInterval() string {
-	_, low, high := Estimate{Mean: d.Mean, Interval: d.Joint}.texts()
-	if low == "" {
-		return ""
-	}
-	if d.Joint[0] > 0 {
-		low = "+" + low
-	}
-	if d.Joint[1] > 0 {
-		high = "+" + high
-	}
-	return "[" + low + ", " + high + "]"
-}
-
 // meanText is the mean as in String, but with three digits if there is no interval.
 func (e Estimate) meanText() string {
 	if mean, low, _ := e.texts(); low != "" {

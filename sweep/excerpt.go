@@ -48,6 +48,15 @@ func newExcerpt(s *Summary, baseline *int) *excerpt {
 	return e
 }
 
+// keep adds the points with some numbers to those that are shown. It must precede trim.
+func (e *excerpt) keep(s *Summary, numbers ...int) {
+	for _, number := range numbers {
+		if index, found := s.indexOf(number); found {
+			e.shown[index] = true
+		}
+	}
+}
+
 // trim returns what the summary keeps of a point. Points must come in order.
 func (e *excerpt) trim(index int, p Point) Point {
 	whole := p

@@ -45,7 +45,7 @@ func addFindings(o *opening.Opening, findings []finding) {
 
 // asData returns the table for notebooks. reading follows its notes.
 func (d Decision) asData(reading string) opening.Section {
-	s := opening.Section{Columns: []string{"Alternative"}}
+	s := opening.Section{Columns: []string{d.RowHeading}}
 	s.Notes = slices.Clone(d.Notes)
 	if reading != "" {
 		s.Notes = append(s.Notes, strings.TrimSpace(reading))

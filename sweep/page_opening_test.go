@@ -142,7 +142,7 @@ func TestPageWritesTimesAndRatesAsOneSaysThem(t *testing.T) {
 	s := staffing([2]float64{30, 1}, [2]float64{300, 1}, [2]float64{130, 1}, [2]float64{7200, 1})
 	s.Factors[1].Unit = "s"
 	s.declared.Units["wait"] = "1/d"
-	wantInOrder(t, openingOf(t, s), "Wait (per day)", "doctors = 30 s baseline 1440", "doctors = 5 min",
+	wantInOrder(t, openingOf(t, s), "Wait (per day)", "doctors = 30 s baseline 1,440", "doctors = 5 min",
 		"doctors = 130 s", "doctors = 2 h", "doctors (h)")
 }
 

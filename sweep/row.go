@@ -68,6 +68,9 @@ type Row struct {
 	// Random says whether the run has drawn random numbers, in the first replication of a point.
 	// Older rows do not say.
 	Random *bool `json:"random,omitempty"`
+	// Fixed names those of Own that follow from the parameters alone, in the first replication of a
+	// point. Older rows do not say.
+	Fixed []string `json:"fixed,omitempty"`
 	// OnlyOwn is set if the run had too many outputs, so that the row keeps only those of Own and
 	// those that the sweep names.
 	OnlyOwn bool `json:"only_own,omitempty"`
@@ -160,6 +163,9 @@ func (r Row) combine(other Row) Row {
 		}
 		if len(r.NullBooleans) == 0 {
 			r.NullBooleans = other.NullBooleans
+		}
+		if len(r.Fixed) == 0 {
+			r.Fixed = other.Fixed
 		}
 		if len(r.Flows) == 0 || (!hasTotals(r.Flows) && len(other.Flows) > 0) ||
 			(hasTotals(other.Flows) && hasMargins(other.Flows)) {
@@ -288,6 +294,7 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 		maps.Copy(row.Outputs, described.Absent)
 		if row.complete(r.wanted); row.Replication == 0 {
 			row.Units, row.Own = described.Units, described.Own
+			row.Fixed = fixedResults(described)
 		}
 		r.narrowRow(&row, described.Own)
 	}

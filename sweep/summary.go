@@ -64,6 +64,9 @@ type Summary struct {
 	// Best has the points that may be the best, for each answer that says what is better. Their
 	// outputs have MayBeLowest or MayBeHighest.
 	Best map[string]Candidates `json:"best,omitempty"`
+	// Unbeaten has the numbers of up to 1,000 points whose means no other point beats in all the
+	// answers that say what is better. The best in the first of those answers come first.
+	Unbeaten []int `json:"unbeaten,omitempty"`
 	Findings
 	// Titles says how up to 500 outputs are shown. The answers come first, in the order of their ranks.
 	Titles []sim.ResultTitle `json:"titles,omitempty"`
@@ -91,6 +94,8 @@ type Summary struct {
 	// bands are those that the report draws.
 	bands  []band
 	opener *opener
+	// standings are those behind Best.
+	standings standings
 	// advised holds the outputs whose bounds the text and the report explain.
 	advised []string
 	// declared is what Titles was made from, and has the units of the values.

@@ -8,6 +8,7 @@ import (
 	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/internal/results/titles"
 	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
 )
 
 // tally sums up the rows of a point, which must come in order.
@@ -27,6 +28,8 @@ type tally struct {
 	onlyOwn bool
 	// certain is set if the runs draw no random numbers.
 	certain bool
+	// fixed is Row.Fixed.
+	fixed []string
 	// units is Row.Units.
 	units map[string]string
 	// networks names the networks that have flows in any row.
@@ -48,6 +51,9 @@ func (t *tally) add(r Row) {
 	}
 	if r.Own != nil {
 		t.own = r.Own
+	}
+	if r.Fixed != nil {
+		t.fixed = r.Fixed
 	}
 	t.onlyOwn = t.onlyOwn || r.OnlyOwn
 	t.certain = t.certain || r.isCertain()
@@ -101,6 +107,29 @@ func (t *tally) unitOf(name string) string {
 	}
 	key, _ := resultpath.Find(t.units, name)
 	return t.units[key]
+}
+
+// shownUnits is Summary.chooseUnits for the runs so far. list has the titles of the outputs.
+func (t *tally) shownUnits(list []sim.ResultTitle) map[string]titles.Shown {
+	valuesOf := func(name string) *titles.Values {
+		m := t.outputs[name]
+		if m == nil || m.runs.N == 0 {
+			return nil
+		}
+		return &titles.Values{
+			Min: m.runs.Min, Max: m.runs.Max, Typical: math.Abs(m.runs.Mean), AreBooleans: m.proportion(),
+		}
+	}
+	names := outputNames{titles: list, units: t.units}
+	units := map[string]titles.Shown{}
+	for name := range t.outputs {
+		title := titles.Find(list, name)
+		title.Unit = names.unit(name)
+		if shown := titles.Show(title, valuesOf); shown.Unit != "" {
+			units[name] = shown
+		}
+	}
+	return units
 }
 
 // outputType is the type of an output, as far as runs have shown it. If runs disagree, the highest

@@ -38,6 +38,10 @@ func noInterval() [2]Number { return [2]Number{Number(math.NaN()), Number(math.N
 // boundIfUnseen replaces the interval of an unseen answer with the bound that a boolean would have.
 func (w *writer) boundIfUnseen(name string, o *Output, t *tally) {
 	m := t.statsOf(name)
+	if slices.Contains(t.fixed, name) && o.Min == o.Max {
+		o.Interval = [2]Number{o.Mean, o.Mean}
+		return
+	}
 	if m == nil || !m.constant() || t.certain {
 		return
 	}

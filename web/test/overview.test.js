@@ -214,7 +214,13 @@ test("a finished sweep shows the table of its report", limit, async (t) => {
     ["Alternative", "One", "Today baseline", markup, "tills = 20"],
   );
   assert.equal(cells[1], "Mean wait (min) lower is better");
-  assert.match(cells[6], /^160 best/);
+  assert.equal(cells[6], "160 best lower -160");
+  const lead = await page.locator(".decision .lead").innerText();
+  assert.match(lead, /^“tills = 20” is the best in Mean wait/);
+  assert.equal(lead, await report.locator(".lead").innerText());
+  await report.setViewportSize({ width: 390, height: 660 });
+  const { y, height } = await report.locator(".lead").boundingBox();
+  assert.ok(y + height <= 660);
   const warned = page.locator(".decision tbody", { hasText: "Warning:" });
   assert.equal(await warned.first().getByRole("rowheader").innerText(), "One");
   assert.equal(await page.locator("main img").count(), 0);
@@ -223,6 +229,36 @@ test("a finished sweep shows the table of its report", limit, async (t) => {
   const pane = page.locator("main.overview");
   assert.ok(await pane.evaluate((main) => main.scrollWidth <= main.clientWidth));
   assert.deepEqual(view.errors, []);
+});
+
+for (const count of [6, 12]) {
+  test(`the table of a sweep with ${count} answers cuts off no column`, limit, async (t) => {
+    const cluster = await startCluster(t, { a: "both" });
+    const results = Array.from(
+      { length: count },
+      (_, i) => `  yearly_cost_of_waiting_${i}: shop.till.wait.sum / 1 s * 40`,
+    );
+    const sweep = "sweep: {vary: {params.tills: [2, 3]}, replications: 4, baseline: 0}";
+    const scenario = [`${shop.split("results:")[0]}results:`, ...results, sweep].join("\n");
+    writeFileSync(join(cluster.dir, "shop.yaml"), scenario);
+    await cluster.client("a")("submit", "shop.yaml", "--watch", "--out=out");
+    const view = await open(t, `${cluster.url("a")}&overview=job-1`);
+    await row(view, "Results", "tills = 3").waitFor();
+    await photograph(view.page, `overview-answers-${count}`, "body");
+    const table = view.page.locator(".decision .scrolling");
+    assert.equal(await table.locator("tbody:first-of-type td[data-answer]").count(), count);
+    assert.ok(await table.evaluate((pane) => pane.scrollWidth <= pane.clientWidth));
+  });
+}
+
+test("a running sweep shows a share in percent, as its report will", limit, async (t) => {
+  const cluster = await startCluster(t, { a: "both" });
+  const rest = "results: {calm: shop.till.wait.mean < 4 min}\nsweep: {replications: 1000000}\n";
+  const scenario = shop.split("results:")[0].replace("tills: 1", "tills: 2") + rest;
+  writeFileSync(join(cluster.dir, "shop.yaml"), scenario);
+  await cluster.client("a")("submit", "shop.yaml");
+  const view = await open(t, `${cluster.url("a")}&overview=job-1`);
+  await row(view, "Estimates", /calm.*\d\d(\.\d+)? % \[/i).waitFor();
 });
 
 test("the command that the report of a job advises works", limit, async (t) => {

@@ -17,7 +17,7 @@ _LEFT = 'style="text-align:left"'
 _QUIET = "opacity:0.75;font-size:0.9em"
 
 
-def table(header: Sequence[str], rows: Sequence[Sequence[object]]) -> str:
+def table(header: Sequence[str], rows: Sequence[Sequence[object]], most: int = _MOST_ROWS) -> str:
     """Return a table of the first rows. A row of one cell is a remark on the row above it."""
     if not rows:
         return ""
@@ -26,7 +26,7 @@ def table(header: Sequence[str], rows: Sequence[Sequence[object]]) -> str:
     shown = more = 0
     for row in rows:
         is_remark = len(row) == 1 < len(header)
-        if not is_remark and shown == _MOST_ROWS:
+        if not is_remark and shown == most:
             more += 1
         elif not is_remark:
             shown += 1

@@ -21,6 +21,8 @@ if TYPE_CHECKING:
     from ._run_result import RunResult
     from ._sweep_result import SweepResult
 
+# This is more than a table of decision has, so that a notebook drops no alternative from it.
+_MOST_SECTION_ROWS = 100
 # The last line of a report has its opening as JSON; see internal/formats/opening.
 _OPENING_MARK = b"\n<!--simnode opening "
 
@@ -100,7 +102,7 @@ def _section(section: Mapping[str, Any]) -> str:
         _html.heading(section.get("title", ""))
         + _html.answers(answers)
         + _html.remark(section.get("remark", ""))
-        + _html.table(section.get("columns", ()), section.get("rows", ()))
+        + _html.table(section.get("columns", ()), section.get("rows", ()), _MOST_SECTION_ROWS)
         + "".join(map(_html.remark, section.get("notes", ())))
         + "".join(map(_html.figure, section.get("figures", ())))
     )

@@ -39,6 +39,11 @@ class SweepResult:
     """The tables below by name, if the sweep has them."""
 
     @property
+    def conclusion(self) -> str:
+        """The sentence with which the report opens, such as which alternative is best, or ""."""
+        return str(self.summary.get("conclusion", ""))
+
+    @property
     def tidy(self) -> Table:
         """A row for each run: point, replication, seed, error, all parameters, and the results.
 

@@ -1,19 +1,22 @@
 import type { JSX } from "preact";
 import { formatNumber } from "../format";
-import type { Title } from "../results/outcome";
 import { ResultName } from "../results/Tables";
 import type { Estimate, FailedRun, Job, OutputTrend, SweepOutcome, Trend } from "./answers";
 import { DecisionTable } from "./Decision";
 import { List, Warnings } from "./parts";
 
-function formatEstimate({ mean, interval: [low, high] }: Estimate, title?: Title): string {
+function formatEstimate(
+  { mean, interval: [low, high] }: Estimate,
+  shown: OutputTrend["shown"],
+): string {
   if (mean === null) return "–";
-  const unit = title?.unit ? ` ${title.unit}` : "";
-  if (low === null || high === null || low >= high) return formatNumber(mean, 6) + unit;
+  const unit = shown ? ` ${shown.unit}` : "";
+  const factor = shown?.factor ?? 1;
+  if (low === null || high === null || low >= high) return formatNumber(factor * mean, 6) + unit;
   // The mean gets as many digits as it takes to show two of the interval's width.
   const needed = Math.ceil(Math.log10(Math.abs(mean) / (high - low))) + 2;
   const digits = Math.min(Math.max(needed, 3), 12);
-  const format = (value: number): string => formatNumber(value, digits);
+  const format = (value: number): string => formatNumber(factor * value, digits);
   return `${format(mean)}${unit} [${format(low)}, ${format(high)}]`;
 }
 
@@ -23,14 +26,14 @@ function describeConfidence(confidence: number): string {
 
 /** Estimates shows how the intervals of a running sweep have narrowed. */
 export function Estimates({ trend }: { trend: Trend }): JSX.Element {
-  const row = ({ name, title, estimates }: OutputTrend): JSX.Element => {
+  const row = ({ name, title, estimates, shown }: OutputTrend): JSX.Element => {
     const last = estimates[estimates.length - 1];
     return (
       <tr key={name}>
         <th scope="row" class="text">
           <ResultName path={name} title={title} />
         </th>
-        <td>{formatEstimate(last, title)}</td>
+        <td>{formatEstimate(last, shown)}</td>
         <td>{formatNumber(last.n)}</td>
         <td>
           <Band estimates={estimates} />

@@ -105,6 +105,8 @@ export interface OutputTrend {
   name: string;
   title?: Title;
   estimates: Estimate[];
+  /** shown is the unit in which people see the output, and the factor that converts to it. */
+  shown?: { unit: string; factor: number };
 }
 
 export interface Estimate {
@@ -130,6 +132,8 @@ export interface SweepOutcome {
 
 /** Decision mirrors sweep.Decision, whose texts are ready to show. */
 export interface Decision {
+  lead?: string[];
+  row_heading?: string;
   columns: { output: string; title: string; unit?: string; doc?: string; better?: string }[];
   rows: DecisionRow[];
   notes?: string[];
@@ -147,7 +151,7 @@ export interface DecisionRow {
 export interface DecisionCell {
   value: string;
   interval?: string;
-  mark?: "best" | "tied";
+  mark?: "best" | "tied" | "undecided";
   difference?: string;
   verdict?: string;
 }

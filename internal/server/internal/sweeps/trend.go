@@ -42,6 +42,8 @@ type outputTrend struct {
 	Name      string           `json:"name"`
 	Title     sim.ResultTitle  `json:"title"`
 	Estimates []sweep.Estimate `json:"estimates"`
+	// Shown is the unit in which the page shows the estimates, as the report will.
+	Shown titles.Shown `json:"shown,omitzero"`
 }
 
 // FailedRun is a run that has failed, as the overview shows it.
@@ -112,6 +114,7 @@ func (t *Trend) sample(p sweep.Progress, named []string) {
 	for i := range t.Outputs {
 		if estimate, ok := p.Estimates[t.Outputs[i].Name]; ok {
 			t.Outputs[i].add(estimate)
+			t.Outputs[i].Shown = p.ShownUnits[t.Outputs[i].Name]
 		}
 	}
 }
