@@ -46,6 +46,8 @@ type AsRun struct {
 	shown    func(name string) string
 	// defaults is nil unless the scenario comes from a bundle.
 	defaults *defaults
+	// earlierSeeds is the result of hasEarlierSeeds.
+	earlierSeeds bool
 }
 
 // asRunInput describes an input file in the as_run section.
@@ -81,6 +83,7 @@ func LoadAsRun(path string, o Options) (*Scenario, *AsRun, error) {
 	a := &AsRun{path: f.path, text: f.text, options: o, verbatim: isVerbatim(files), files: files.kept}
 	a.shown, a.large = f.files.shown, files.largeTables()
 	a.sheets = files.sheets
+	a.earlierSeeds = l.earlierSeeds
 	if packed, ok := f.files.(packedScenario); ok {
 		a.options.Tables = packed.store
 	} else if o.Tables == nil {
@@ -107,7 +110,8 @@ func BundleAsRun(bundle []byte, o Options) (*AsRun, error) {
 
 func (u *bundleSource) asRun(o Options) *AsRun {
 	return &AsRun{path: u.path, text: u.scenario, options: o, verbatim: isVerbatim(u), files: u.files,
-		large: u.large, sheets: u.index.Sheets, shown: u.shown, defaults: u.index.Defaults}
+		large: u.large, sheets: u.index.Sheets, shown: u.shown, defaults: u.index.Defaults,
+		earlierSeeds: u.index.hasEarlierSeeds()}
 }
 
 // inputs describes the input files in the order of their names. A copy's name has no directory, so
@@ -209,6 +213,7 @@ func (a *AsRun) overridden() (*loader, error) {
 	o := a.options
 	l := newLoader(nil, a.path, o)
 	l.stored = a.defaults
+	l.earlierSeeds = a.earlierSeeds
 	if l.root = parseYAML(l.file, migrateText(a.text, l.isSpared()), &l.problemList); l.root == nil {
 		return nil, l.err()
 	}
@@ -241,6 +246,7 @@ func (a *AsRun) render(inputs []asRunInput) ([]byte, error) {
 		return nil, err
 	}
 	l.root.Remove("pace")
+	l.writeSeeds()
 	if l.hasSections {
 		l.own.wrapTexts(l.root.Present("params"))
 	}

@@ -28,6 +28,9 @@ type defaults struct {
 	OwnFiles []string `json:"own_files,omitempty"`
 	// WallClock is set unless a release up to 1.4 has started the run; see isFromBeforeWallClock.
 	WallClock bool `json:"wall_clock,omitempty"`
+	// SharedSeeds is set if the alternatives of a sweep share their seeds by default; see
+	// hasEarlierSeeds.
+	SharedSeeds bool `json:"shared_seeds,omitempty"`
 }
 
 // declaration describes a parameter or a column.
@@ -65,6 +68,10 @@ type defaultsState struct {
 	keptEnd sim.Time
 	// keptSpace does the same for the space.
 	keptSpace sim.Space
+	// earlierSeeds is the result of hasEarlierSeeds.
+	earlierSeeds bool
+	// seedsAreOpen is the result of leavesSeedsOpen, with all overrides.
+	seedsAreOpen bool
 }
 
 const (
@@ -116,6 +123,7 @@ func (l *loader) noteDefaults() {
 	}
 	d.Setup = l.chosen
 	d.WallClock = !l.isFromBeforeWallClock()
+	d.SharedSeeds = !l.earlierSeeds
 	d.OwnFiles = ownFiles(l.file, l.data, packing.kept)
 	// Another release may have packed the scenario, with its own built-in files.
 	if packed, ok := packing.source.(packedScenario); ok {

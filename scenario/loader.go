@@ -68,6 +68,7 @@ func (l *loader) load(data []byte) error {
 	l.data = data
 	l.root = parseYAML(l.file, migrateText(data, l.isSpared()), &l.problemList)
 	if l.root != nil {
+		l.earlierSeeds = hasEarlierSeeds(l.files, l.root)
 		l.run()
 		findings := l.scenario.warnings
 		if l.count > 0 {
@@ -122,6 +123,7 @@ func (l *loader) run() {
 	if hasModel {
 		l.designSeed = l.scenario.Seed
 		sweepReader{&l.binder, &l.sweepPlan}.readSweep()
+		l.defaultSeeds()
 	}
 	l.collectAnswers()
 	l.scenario.SweepFlags = l.sweepFlags()

@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -10,13 +11,24 @@ import (
 	"github.com/simnode/simnode/internal/program/arithmetic"
 )
 
-// pointKey is the same for points, in sweeps of one family, that have the same values and seeds.
-func (s *Sweep) pointKey(point int) string {
-	if len(s.Template.Factors) == 0 {
+// pointKey is the same for points, in sweeps of one family, that have the same values and seeds,
+// if the sweeps list their varied paths in the same order.
+func (s *Sweep) pointKey(point int) string { return s.pointKeyWith(s.variedPaths(), point) }
+
+// pointKeyWith returns the key that a point has in a design which lists the paths in another order.
+func (s *Sweep) pointKeyWith(paths []string, point int) string {
+	if len(paths) == 0 {
 		return ""
 	}
-	hash := s.Template.PointHash(point)
+	hash := s.Template.PointHash(point, paths)
 	return fingerprint(hash[:], s.seedGroup(point))
+}
+
+func (s *Sweep) variedPaths() (paths []string) {
+	for _, f := range s.Template.Factors {
+		paths = append(paths, f.Path)
+	}
+	return paths
 }
 
 // earlierRuns are the rows that one executable has stored for other designs of the same scenario.
@@ -27,13 +39,30 @@ type earlierRuns struct {
 	points map[string][]int
 	// build is the executable.
 	build string
+	// paths are the varied paths, in the order of these designs.
+	paths []string
 }
 
 // familyMark returns the name of the file that makes the sweep with an id a member of this sweep's
-// family.
-func (s *Sweep) familyMark() func(id string) string {
-	family := fingerprint(s.Template.Family(), s.Antithetic, s.Split, s.Spec.forkHash())
+// family. hash is Template.Family or Template.ReleasedFamily.
+func (s *Sweep) familyMark(hash [32]byte) func(id string) string {
+	family := fingerprint(hash, s.Antithetic, s.Split, s.Spec.forkHash())
 	return func(id string) string { return family + "-" + id + familySuffix }
+}
+
+// marked returns the sorted ids that have a mark in a store.
+func (p *outputStore) marked(mark func(id string) string) (ids []string) {
+	for _, stem := range p.stems(familySuffix) {
+		if _, id, _ := strings.Cut(stem, "-"); mark(id) == stem+familySuffix {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// releasedMembers returns the ids of the members that a release up to 1.4 has stored.
+func (s *Sweep) releasedMembers(store *outputStore) []string {
+	return store.marked(s.familyMark(s.Template.ReleasedFamily()))
 }
 
 // familyFiles lists the files of rows of the other members of the sweep's family, sorted.
@@ -41,55 +70,93 @@ func (s *Sweep) familyFiles(store *outputStore) (names []string) {
 	if len(s.Template.Factors) == 0 {
 		return nil
 	}
-	mark, rowsName := s.familyMark(), rowsPattern()
+	members := slices.Concat(store.marked(s.familyMark(s.Template.Family())), s.releasedMembers(store))
+	rowsName := rowsPattern()
 	for _, name := range slices.Sorted(maps.Keys(store.sizes)) {
-		id, _, _ := strings.Cut(name, "-")
-		if _, related := store.sizes[mark(id)]; related && id != s.id && rowsName.MatchString(name) {
+		if id := idOf(name); id != s.id && slices.Contains(members, id) && rowsName.MatchString(name) {
 			names = append(names, name)
 		}
 	}
 	return names
 }
 
-// joinFamily marks the sweep as a member of its family.
+func idOf(rowFile string) string {
+	id, _, _ := strings.Cut(rowFile, "-")
+	return id
+}
+
+// joinFamily marks the sweep as a member of its family. The mark lists the varied paths, on whose
+// order the keys of the rows depend.
 func (e *execution) joinFamily(ctx context.Context) error {
 	if len(e.Template.Factors) == 0 {
 		return nil
 	}
-	mark := e.familyMark()(e.id)
+	mark := e.familyMark(e.Template.Family())(e.id)
 	if _, marked := e.store.sizes[mark]; marked {
 		return nil
 	}
-	return e.store.Put(ctx, ledgerDir+"/"+mark, bytes.NewReader(nil), 0)
+	return e.store.write(ctx, mark, e.variedPaths())
+}
+
+// pathsOfMembers returns the varied paths, in their order, of each member that has one of the files
+// of rows. It leaves out a member whose mark is damaged.
+func (s *Sweep) pathsOfMembers(ctx context.Context, store *outputStore, files []string) (map[string][]string, error) {
+	byID := map[string][]string{}
+	for _, id := range s.releasedMembers(store) {
+		byID[id] = s.variedPaths()
+	}
+	mark := s.familyMark(s.Template.Family())
+	for _, name := range files {
+		if byID[idOf(name)] != nil {
+			continue
+		}
+		var paths []string
+		if err := store.read(ctx, mark(idOf(name)), &paths); isStoreFailure(err) {
+			return nil, err
+		} else if err == nil {
+			byID[idOf(name)] = paths
+		}
+	}
+	return byID, nil
 }
 
 // openFamily indexes the rows of the family's other members, those of the preferred build first. It
 // returns nil if there are none.
 func (c *checker) openFamily(ctx context.Context, adopt func() error) (*family, error) {
 	names := c.familyFiles(c.store)
-	builds := buildsOf(names)
-	c.counted.sort(builds)
+	if len(names) == 0 {
+		return nil, nil
+	}
+	pathsByID, err := c.pathsOfMembers(ctx, c.store, names)
+	if err != nil {
+		return nil, err
+	}
 	if err := c.store.download(ctx, names, c.ledger.dir); err != nil {
 		return nil, err
 	}
 	var all []*earlierRuns
-	for _, build := range builds {
-		runs := &earlierRuns{ledger: c.newLedger(c.ledger.dir, "", c.counted, c.ledger.review), points: map[string][]int{}, build: build}
-		for _, name := range names {
-			if buildOf(name) != build {
-				continue
-			}
-			if err := runs.load(name); err != nil {
-				return nil, err
-			}
+	for _, name := range names {
+		build, paths := buildOf(name), pathsByID[idOf(name)]
+		if paths == nil {
+			continue
 		}
-		if len(runs.points) > 0 {
-			all = append(all, runs)
+		i := slices.IndexFunc(all, func(r *earlierRuns) bool { return r.build == build && slices.Equal(r.paths, paths) })
+		if i < 0 {
+			i = len(all)
+			ledger := c.newLedger(c.ledger.dir, "", c.counted, c.ledger.review)
+			all = append(all, &earlierRuns{ledger: ledger, points: map[string][]int{}, build: build, paths: paths})
+		}
+		if err := all[i].load(name); err != nil {
+			return nil, err
 		}
 	}
+	all = slices.DeleteFunc(all, func(r *earlierRuns) bool { return len(r.points) == 0 })
 	if len(all) == 0 {
 		return nil, nil
 	}
+	slices.SortStableFunc(all, func(a, b *earlierRuns) int {
+		return cmp.Or(c.counted.position(a.build)-c.counted.position(b.build), cmp.Compare(a.build, b.build))
+	})
 	return &family{checker: c, members: all, adopt: adopt}, nil
 }
 
@@ -184,15 +251,17 @@ func (f *family) append(ctx context.Context, r earlierRow) error {
 // preferredRows returns the preferred row among the other designs for each replication of a point in
 // [from, to). Among rows of equal rank, that is one which can be copied.
 func (f *family) preferredRows(point, from, to int) (map[int]earlierRow, error) {
-	key := f.pointKey(point)
+	ownKey := f.pointKey(point)
 	renumbered := func(r Row) Row {
 		r.Point = point
+		r.Key = ownKey
 		r.At = f.Template.Position(point)
 		return r
 	}
 	isOutdated := func(r Row) bool { return f.ledger.review.IsOutdated(renumbered(r)) }
 	preferred := map[int]earlierRow{}
 	for _, runs := range f.members {
+		key := f.pointKeyWith(runs.paths, point)
 		for _, was := range runs.points[key] {
 			rows, err := runs.ledger.readKeyed(key, was, from, to, isOutdated)
 			if err != nil {

@@ -75,9 +75,14 @@ func (p *outputStore) stems(suffix string) (stems []string) {
 
 func (p *outputStore) hasRows(id string) bool { return len(p.rowFiles(id, Part{})) > 0 }
 
+func (p *outputStore) hasOrigin(id string) bool {
+	_, exists := p.sizes[id+originSuffix]
+	return exists
+}
+
 func (e *execution) putOrigin(ctx context.Context) error {
 	name := e.id + originSuffix
-	if _, exists := e.store.sizes[name]; exists {
+	if e.store.hasOrigin(e.id) {
 		return e.narrowSpec(name)
 	}
 	began := origin{Spec: e.Spec, Fork: e.Spec.forkHash()}
@@ -103,12 +108,17 @@ func (s *Sweep) asStored(ctx context.Context, o Options) (*Sweep, *counted, erro
 	if err != nil || store == nil {
 		return s, c, err
 	}
-	found, err := s.findStored(ctx, store, c, o)
+	seeded, err := s.withStoredSeeds(ctx, store, c)
 	if err != nil {
 		return nil, nil, err
 	}
-	cmp.Or(found, s).announce(store, c, o)
-	if found == nil || found == s {
+	found, err := seeded.findStored(ctx, store, c, o)
+	if err != nil {
+		return nil, nil, err
+	}
+	found = cmp.Or(found, seeded)
+	found.announce(store, c, o)
+	if found == s {
 		return s, c, nil
 	}
 	for i, line := range found.Template.Warnings {

@@ -89,7 +89,7 @@ func TestAnExtendedDesignKeepsTheDefaultsOfTheRunsThatItAdopts(t *testing.T) {
 	check(t, err)
 	check(t, e.putOrigin(t.Context()))
 	check(t, os.WriteFile(filepath.Join(out, ledgerDir, e.id+"-"+version.Build()+"-0of0-x.rows"), row, 0o600))
-	check(t, os.WriteFile(filepath.Join(out, ledgerDir, e.familyMark()(e.id)), nil, 0o600))
+	check(t, os.WriteFile(filepath.Join(out, ledgerDir, e.familyMark(e.Template.Family())(e.id)), nil, 0o600))
 	attribute(t, out, "a")
 
 	start := func(m sim.Model) (found *Sweep, said string) {

@@ -160,6 +160,7 @@ func (p *Parts) Merge(ctx context.Context, o Options) (*Summary, error) {
 		return nil, err
 	}
 	e := p.Sweep.newExecution(p.Sweep.completeOptions(o))
+	e.announceSeeds(e.Options)
 	e.completes = p.Unfinished
 	return e.run(ctx, p.stores, true)
 }

@@ -42,6 +42,9 @@ func (s *Sweep) isSparedIn(ctx context.Context, out string) (bool, error) {
 		return false, err
 	}
 	defer store.Close()
+	if s, err = s.withStoredSeeds(ctx, store, nil); err != nil {
+		return false, err
+	}
 	if store.hasRows(s.id) {
 		return store.hasOnlySparedRows(ctx, s.id)
 	}

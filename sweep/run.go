@@ -110,6 +110,7 @@ func (s *Sweep) Run(ctx context.Context, o Options) (*Summary, error) {
 	if err != nil {
 		return nil, err
 	}
+	s.announceSeeds(o)
 	o.counted = counted
 	if o.Merge && o.Part.Of > 0 {
 		return s.runInCrew(ctx, o)

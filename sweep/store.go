@@ -46,7 +46,7 @@ import (
 //	ID-BUILD-IofN-RANDOM.rows      rows of the sweeps with that id, computed by that executable
 //	ID.origin                      how the first sweep with that id was written; see origin
 //	HASH.kept                      the results from before a correction have been kept; see keeper
-//	FAMILY-ID.family               empty; sweeps of one family differ only in their points
+//	FAMILY-ID.family               the varied paths; sweeps of one family differ only in their points
 //	ID-IofN[-BUILD].memory         the runs that were filling the memory of that part; see suspects
 //	ID-POINT-REPLICATION-….checkpoint  a run in progress; see runCheckpoint
 //	tables/HASH.table              a table of a run, which rows name; see dataset.Store

@@ -357,6 +357,9 @@ func (s *Sweep) Command(point, replication int) string {
 	words[1] = "sweep"
 	add("--set", spec.Set...)
 	add("--vary", spec.Vary...)
+	if s.Template.KeepsSeeds && s.AsRun == "" {
+		add("--set", "sweep.common=false")
+	}
 	if s.Fit != nil {
 		// A grid of this one point has the same seeds, and needs no search to find it.
 		add("--set", "sweep.fit=null")

@@ -273,6 +273,10 @@ func (e *Env) sweepOnly(ctx context.Context, s *sweep.Sweep, f *SweepFlags) erro
 	if f.options.Out == "" && filepath.Base(f.Spec.Name) == asrun.Scenario {
 		o.Out = filepath.Dir(f.Spec.Name)
 	}
+	s, err := s.WithSeedsIn(ctx, o)
+	if err != nil {
+		return err
+	}
 	if err := s.Locate(ctx, point, o); err != nil {
 		return err
 	}
