@@ -54,7 +54,7 @@ def sweep(
         from_: a run directory, "DIR@N" or "DIR@30d", from whose checkpoint every run starts.
         warm_up: the time at which statistics collection starts, or a list of times to vary it.
             With `from_`, the default is the checkpoint's time, and "0 s" gives the whole run.
-        set: can also set values in the sweep section, such as {"sweep.common": True}.
+        set: can also set values in the sweep section, such as {"sweep.baseline": 0}.
         keep_tables: tables of the model to keep for every run; see `SweepResult.table`.
         regions: the number of regions of each run.
         workers: the number of concurrent runs.
