@@ -115,6 +115,9 @@ type screener struct {
 // preferredAnswers returns the titles that say what is better, among those of the outputs that can
 // become columns of a Decision.
 func (w *writer) preferredAnswers() []sim.ResultTitle {
+	if w.Sweep.Template.IsSample() {
+		return nil // A lucky draw is nothing that one could choose.
+	}
 	list := w.Sweep.titleSet(w.own, nil).Apply(w.summary.Outputs)
 	if n := len(titles.Answers(list)); n > 0 {
 		list = list[:min(n, mostColumns)]

@@ -149,6 +149,9 @@ func decide(s *display) Decision {
 	if len(s.Points) == 0 || len(s.Outputs) == 0 {
 		return Decision{Columns: []DecisionColumn{}, Rows: []DecisionRow{}, Warnings: s.Warnings}
 	}
+	if s.isSample() {
+		return s.sampleTable()
+	}
 	b := newDecisionBuilder(s)
 	d := Decision{Lead: s.lead(), RowHeading: "Alternative"}
 	for _, name := range b.answers {

@@ -46,6 +46,15 @@ func (s *display) outcomeIn(sample Sample, name string) *Outcome {
 	return o
 }
 
+// meanFormat returns the format of an output's means in all samples.
+func (s *display) meanFormat(name string) numberFormat {
+	var means []Estimate
+	for _, sample := range s.Samples {
+		means = append(means, s.outcomeIn(sample, name).Estimate)
+	}
+	return formatOf(means)
+}
+
 // varies reports whether the runs have different numbers.
 func (o *Outcome) varies() bool { return o.Bins != nil && o.Min < o.Max }
 
@@ -69,9 +78,11 @@ func (s *display) describeMeans(name string, samples []Sample) string {
 	for _, sample := range samples {
 		draws += sample.Outputs[name].N
 	}
+	format := s.meanFormat(name)
 	mean := func(sample Sample) string {
 		o := s.outcomeIn(sample, name)
-		return quantity(o.Estimate, s.suffixOf(name, &o.Output)) + withLabel(sample.name())
+		text := joinWords(format.text(o.Mean)+s.suffixOf(name, &o.Output), format.interval(o.Estimate))
+		return text + withLabel(sample.name())
 	}
 	opening := fmt.Sprintf("Over %s draws, %s", report.Number(float64(draws)), s.title(name))
 	if draws == 1 {
@@ -106,6 +117,8 @@ func (s *display) reservation(name string, samples []Sample) string {
 		return ", but that leaves out the runs that failed"
 	case slices.ContainsFunc(s.Samples, lacksValues):
 		return ", but that leaves out the runs without a finite value"
+	case slices.ContainsFunc(s.Points, func(p Point) bool { return p.Warned > 0 }):
+		return ", but runs have warnings that can bias this"
 	}
 	return ""
 }
@@ -118,17 +131,18 @@ func (s *display) sampleAnswers() []string {
 // sampleTable returns the table with which a sample opens. It has a row for each answer, and
 // the Point of a row only tells it from the others.
 func (s *display) sampleTable() Decision {
-	d := Decision{Lead: s.lead(), Warnings: s.Warnings}
+	d := Decision{Lead: s.lead(), RowHeading: "Answer", Warnings: s.Warnings}
 	d.Columns = []DecisionColumn{
 		{Output: "mean", Title: "Mean"}, {Output: "p05", Title: "5 %"}, {Output: "p50", Title: "Median"},
 		{Output: "p95", Title: "95 %"}, {Output: "histogram", Title: "Histogram"},
 	}
 	answers := s.sampleAnswers()
 	for _, name := range answers {
+		format := s.meanFormat(name)
 		for _, sample := range s.Samples {
 			d.Rows = append(d.Rows, DecisionRow{
 				Point: len(d.Rows), Name: s.withUnit(name) + withLabel(sample.name()),
-				Cells: s.outcomeIn(sample, name).tableCells(),
+				Cells: s.outcomeIn(sample, name).tableCells(format),
 			})
 		}
 	}
@@ -136,12 +150,12 @@ func (s *display) sampleTable() Decision {
 	return d
 }
 
-func (o *Outcome) tableCells() []DecisionCell {
+func (o *Outcome) tableCells(ofMean numberFormat) []DecisionCell {
 	cells := []DecisionCell{{Value: noValue}, {Value: "-"}, {Value: "-"}, {Value: "-"}, {Value: "-"}}
 	if o.N == 0 {
 		return cells
 	}
-	cells[0] = DecisionCell{Value: o.meanText(), Interval: o.intervalText()}
+	cells[0] = DecisionCell{Value: ofMean.text(o.Mean), Interval: ofMean.interval(o.Estimate)}
 	if o.isUnseen() {
 		cells[0].Interval = inEveryRun
 	}

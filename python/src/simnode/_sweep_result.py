@@ -17,6 +17,8 @@ from ._errors import SimnodeWarning
 from ._report import report_in
 from ._tables import Scratch, Table, Tables, as_table
 
+_SAMPLE_SETTING = "sweep.design to sobol or latin, and give a parameter a distribution"
+
 
 @dataclass(frozen=True, eq=False)
 class SweepResult:
@@ -100,6 +102,30 @@ class SweepResult:
         return self._optional("over_time", "sweep.over_time")
 
     @property
+    def sample(self) -> Table:
+        """A row for each output of drawn points: mean over all draws, its interval, quantiles.
+
+        If the sweep lists values beside its distributions, each combination has rows of its own.
+        """
+        return self._optional("sample", _SAMPLE_SETTING)
+
+    def histogram(
+        self, output: str, sample: int | None = None
+    ) -> tuple[NDArray[np.int64], NDArray[np.float64]]:
+        """Return the counts and the edges of an output's histogram over the runs of all draws.
+
+        `sample` is a number from that column of the table `sample`. It is needed if there are
+        several. Both arrays are empty for a boolean, and for an output without values.
+        """
+        samples = self.summary.get("samples", ())
+        if not samples:
+            raise ValueError(f"this sweep is no sample: set {_SAMPLE_SETTING}")
+        if sample is None and len(samples) > 1:
+            raise ValueError(f"there are {len(samples)} samples: choose one with sample=")
+        bins = samples[sample or 0]["outputs"][self._output(output)].get("histogram", {})
+        return np.array(bins.get("counts", ()), np.int64), np.array(bins.get("edges", ()), float)
+
+    @property
     def sensitivity(self) -> Table:
         """A row for each output and parameter: Sobol indices, or Morris elementary effects."""
         return self._optional("sensitivity", "sweep.design to saltelli or morris")
@@ -123,12 +149,16 @@ class SweepResult:
         return ends[:, 0], ends[:, 1]
 
     def _estimates(self, output: str) -> list[dict[str, Any]]:
+        name = self._output(output)
+        return [point["outputs"][name] for point in self.summary["points"]]
+
+    def _output(self, output: str) -> str:
         name = output if output in self.outputs else output.removeprefix("results.")
         if name not in self.outputs:
             near = [each for each in self.outputs if each.startswith((f"{name}.", f"{name}_"))]
             near = near or difflib.get_close_matches(name, self.outputs) or self.outputs
             raise KeyError(f"there is no output {output!r}; the outputs include: {', '.join(near)}")
-        return [point["outputs"][name] for point in self.summary["points"]]
+        return name
 
     def table(self, name: str) -> Table:
         """Return a table of `keep_tables`, with each row's point, parameters and replication.
