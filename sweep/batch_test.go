@@ -14,7 +14,6 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/sweep/internal/workers"
 )
 
 // tripwire is very short, but for the run with the seed Seed. That run misbehaves the first Times
@@ -71,7 +70,7 @@ func TestFaultWithinABatchIsThatOfItsOwnRun(t *testing.T) {
 		s := diceSweep(t, section, "model=tripwire", fmt.Sprint("params.seed=s", seed), "params.fault="+c.fault,
 			fmt.Sprint("params.times=", c.times), "params.log="+log)
 		pool := s.NewPool(1, 1)
-		pool.repetitions.isBuiltIn = true // a repetition would be a further attempt
+		pool.isBuiltIn = true // a repetition would be a further attempt
 		w := <-pool.workers.Idle()
 		all := make([]int, runs)
 		for i := range all {
@@ -141,23 +140,21 @@ func TestResultsBesideAnEnormousNumberAreKept(t *testing.T) {
 	}
 }
 
-// The run that follows in a batch would otherwise start before its timeout, or be cut off by a
-// repetition.
+// The run that follows in a batch would otherwise start before its timeout.
 //
 //simnode:race
-func TestNoRunIsAheadOfATimeoutOrARepetition(t *testing.T) {
+func TestNoRunIsAheadOfATimeout(t *testing.T) {
 	for section, wantAhead := range map[string]bool{"replications: 3": true, "replications: 3, timeout: 1 h": false} {
 		pool := diceSweep(t, section).NewPool(1, 1)
 		w := <-pool.workers.Idle()
 		b := batch{Replications: []int{0, 1, 2}}
 		for range 2 {
-			_, err := pool.replicateAndCheck(t.Context(), w, b)
+			_, err := pool.nextRow(t.Context(), w, b)
 			check(t, err)
 			b.Replications = b.Replications[1:]
 		}
-		hasRepeated := pool.repetitions.checked > workers.NoRuns
-		if w.IsInBatch() != wantAhead || hasRepeated == wantAhead {
-			t.Errorf("%s: the third run is ahead: %t, and a run was repeated: %t", section, w.IsInBatch(), hasRepeated)
+		if w.IsInBatch() != wantAhead {
+			t.Errorf("%s: the third run is ahead: %t", section, w.IsInBatch())
 		}
 		w.Release()
 		pool.Close()

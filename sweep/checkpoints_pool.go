@@ -34,7 +34,7 @@ type runInProgress struct {
 // runOrContinue performs the first run of a batch, from its checkpoint if it has one.
 func (p *Pool) runOrContinue(ctx context.Context, process *workers.Process, b batch) (reply, error) {
 	l, timeout := p.checkpoints, p.sweep.Timeout
-	run := &runInProgress{checkpoints: l, batch: b, past: process.PastBefore(b.Like.Point)}
+	run := &runInProgress{checkpoints: l, batch: b, past: process.Past()}
 	// A worker starts the later runs of a batch by itself, and so from their beginning.
 	if !process.IsInBatch() && l.hasPoint(b.Like.Point) {
 		run.batch = batchOf(b.first())
@@ -62,6 +62,11 @@ func (p *Pool) runOrContinue(ctx context.Context, process *workers.Process, b ba
 	}
 	r.Wall += run.from.wall
 	r.past = max(r.past, run.from.past)
+	if run.from.past > workers.NoRuns && !p.isBuiltIn {
+		// The worker that has begun the run is unknown, so only the run itself can vouch for it.
+		r.Row.After = WorkerPast{Worker: newWorkerName(), Runs: 1}
+		r.Row.encoded = nil
+	}
 	r.Row = r.Row.continuing(*run.from)
 	return r, nil
 }

@@ -61,6 +61,8 @@ type Drive struct {
 	Requester *Build
 	// Review is that of the Ledger, or nil.
 	Review *Review
+	// Notify, unless nil, gets messages for the user. It must be safe for concurrent use.
+	Notify func(string)
 	// HasOutdatedFile is set if the caller adds OutdatedFile to the results.
 	HasOutdatedFile bool
 	// TableDir is the directory with the files that rows name, if the sweep keeps tables. A stored
@@ -76,7 +78,7 @@ type Drive struct {
 	course fitCourse
 	// differs is set if this executable has repeated a stored run with other results.
 	differs bool
-	// isIsolating is what Review.NeedsWorkerPerRun was when the present pass began.
+	// isIsolating is what Review.hidesUsedWorkers was when the present pass began.
 	isIsolating bool
 	// kept counts the runs of a first pass that a second pass finds stored. mu guards it.
 	kept int
@@ -89,6 +91,8 @@ type Drive struct {
 	// columns has the type of each output.
 	columns map[string]outputType
 	active  map[int]*tally
+	// lastRuns has the rows of used workers that checkWorkers may have to repeat.
+	lastRuns lastRuns
 	// own is Row.Own.
 	own []string
 	// onlyOwn is set once the runs have had too many outputs.
@@ -135,7 +139,7 @@ type Progress struct {
 // be a *Failure.
 func (d *Drive) Run(ctx context.Context) error {
 	d.beginPass()
-	err := d.runPass(ctx)
+	err := d.runCheckedPass(ctx)
 	if !d.isOvertaken() {
 		return err
 	}
@@ -151,7 +155,7 @@ func (d *Drive) Run(ctx context.Context) error {
 func (d *Drive) beginPass() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.isIsolating = d.Review.NeedsWorkerPerRun()
+	d.isIsolating = d.Review.hidesUsedWorkers()
 	d.course = fitCourse{sought: d.course.sought}
 	d.progress = Progress{}
 	d.onlyOwn = false
@@ -161,6 +165,7 @@ func (d *Drive) beginPass() {
 	d.counts = make([]int32, d.Sweep.knownPoints())
 	d.columns = map[string]outputType{}
 	d.active = map[int]*tally{}
+	d.lastRuns = lastRuns{}
 	d.unfinished, d.planned = map[int]bool{}, len(d.counts)
 	for _, name := range d.Sweep.wanted { // They have their columns even if all runs fail.
 		if name != timeshares.Result { // which is usually a group
@@ -330,6 +335,7 @@ func (d *Drive) count(t *tally, r Row) error {
 		}
 	}
 	d.progress.Events += r.Events
+	d.noteLastRun(r)
 	t.add(r)
 	if d.Sweep.mayKeepOnly(t.own) {
 		return nil // recordPoint chooses among the outputs

@@ -37,6 +37,7 @@ func (s *Sweep) Locate(ctx context.Context, point int, o Options) error {
 	})
 	d := &Drive{Sweep: s, Ledger: ledger, Parallel: o.Workers, course: fitCourse{sought: point}}
 	d.Review = ledger.review
+	d.Notify = o.Notify
 	d.Runner = func(ctx context.Context, point int, replications []int, done func(Row) error) error {
 		tell()
 		if d.Review.NeedsWorkerPerRun() {

@@ -14,13 +14,13 @@ import (
 	"github.com/simnode/simnode/internal/saved"
 )
 
-// rowsIn counts the lines in a ledger.
+// rowsIn counts the rows in a ledger, but for those of repeated runs.
 func rowsIn(t *testing.T, out string) (n int) {
 	files, _ := filepath.Glob(filepath.Join(out, ledgerDir, "*.rows"))
 	for _, name := range files {
 		data, err := os.ReadFile(name)
 		check(t, err)
-		n += strings.Count(string(data), "\n")
+		n += strings.Count(string(data), "\n") - strings.Count(string(data), `"confirms":`)
 	}
 	return n
 }

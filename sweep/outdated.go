@@ -27,8 +27,12 @@ type Review struct {
 
 	// carriesOver is set once a row has shown that a worker carries values from run to run.
 	carriesOver atomic.Bool
+	// isChecking is set once a Drive repeats the last runs of the used workers.
+	isChecking atomic.Bool
 
 	mu sync.Mutex
+	// confirmed has, for each series, the highest WorkerPast.Runs of a run that has repeated.
+	confirmed map[runSeries]int
 	// stamps has the stamp of each build, for its failed rows, which have none.
 	stamps map[string]stamp
 	// lacked lists the corrections that outdated rows lack.
@@ -56,6 +60,7 @@ func (s *Sweep) NewReview(ctx context.Context) *Review {
 		hasEnded:  func() bool { return ctx.Err() != nil },
 		verdicts:  map[stampAt]verdict{},
 		stamps:    map[string]stamp{},
+		confirmed: map[runSeries]int{},
 	}
 }
 
@@ -72,7 +77,7 @@ func (v *Review) Corrections() []string {
 // note learns from a row whether runs repeat and, if it has succeeded, which corrections its build
 // has.
 func (v *Review) note(r Row) {
-	v.noteCarryOver(r)
+	v.noteVerdict(r)
 	if v == nil || r.Error != "" {
 		return
 	}
@@ -99,7 +104,7 @@ func (v *Review) IsOutdated(r Row) bool {
 	if v == nil {
 		return false
 	}
-	if v.NeedsWorkerPerRun() && !r.Isolated {
+	if v.hidesUsedWorkers() && !r.Isolated {
 		return true
 	}
 	s := v.sweep

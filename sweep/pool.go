@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/formats/dataset"
-	"github.com/simnode/simnode/internal/program/arithmetic"
 	"github.com/simnode/simnode/sweep/internal/workers"
 )
 
@@ -30,9 +30,12 @@ type Pool struct {
 	workers *workers.Set
 	watch   *stopwatch
 	notify  func(string)
-	// pools is the number of pools that share the runs of the sweep.
-	pools       int
-	repetitions *repetitions
+	// isBuiltIn is set if the model has only simnode's own code. Its runs need no fresh workers, since
+	// tests show that they carry no values over.
+	isBuiltIn bool
+	// workerPerRun is set once each run gets a fresh worker.
+	workerPerRun atomic.Bool
+	costs        *runCosts
 	// points is the number of points that the pool gets in order, or 0 if others choose its runs.
 	points int
 	// tables is empty unless the runs write tables.
@@ -48,14 +51,13 @@ func (s *Sweep) NewPool(size, regions int) *Pool { return s.newPool(size, region
 // newPool is NewPool with spares, which may be nil.
 func (s *Sweep) newPool(size, regions int, spares *Spares) *Pool {
 	p := &Pool{
-		sweep:       s,
-		regions:     max(regions, 1),
-		watch:       &stopwatch{running: map[*Row]time.Time{}},
-		notify:      func(string) {},
-		pools:       1,
-		repetitions: newRepetitions(),
+		sweep:     s,
+		regions:   max(regions, 1),
+		watch:     &stopwatch{running: map[*Row]time.Time{}},
+		notify:    func(string) {},
+		isBuiltIn: !s.isOwnModel(),
+		costs:     newRunCosts(max(size, 1)),
 	}
-	p.repetitions.isBuiltIn = arithmetic.IsBuiltIn(s.Template.Model)
 	o := workers.Options{
 		Size:        max(size, 1),
 		Threads:     p.regions,
@@ -66,7 +68,7 @@ func (s *Sweep) newPool(size, regions int, spares *Spares) *Pool {
 	}
 	if spares != nil {
 		o.Spares = &spares.processes
-		o.SharesSpares = p.repetitions.isBuiltIn && len(s.KeepTables) == 0
+		o.SharesSpares = p.isBuiltIn && len(s.KeepTables) == 0
 	}
 	p.workers = workers.NewSet(o)
 	return p
@@ -75,6 +77,12 @@ func (s *Sweep) newPool(size, regions int, spares *Spares) *Pool {
 // SetNotify sets the function that receives messages about runs that are stuck or lack memory. It
 // must be called before Run, and notify must be safe for concurrent use.
 func (p *Pool) SetNotify(notify func(message string)) { p.notify = notify }
+
+// UseWorkerPerRun gives each further run of a user's own model a fresh worker. It can be called at
+// any time.
+func (p *Pool) UseWorkerPerRun() { p.workerPerRun.Store(true) }
+
+func (p *Pool) isWorkerPerRun() bool { return p.workerPerRun.Load() && !p.isBuiltIn }
 
 // Close waits for running calls of Run to return, and ends the processes.
 func (p *Pool) Close() { p.workers.Close() }
@@ -142,7 +150,7 @@ func (p *Pool) runBatch(ctx context.Context, w *workers.Worker, b batch, done fu
 		}
 	}()
 	for ; len(b.Replications) > 0; b.Replications = b.Replications[1:] {
-		row, err := p.replicateAndCheck(ctx, w, b)
+		row, err := p.nextRow(ctx, w, b)
 		if err == nil {
 			err = done(row)
 		}
@@ -151,6 +159,59 @@ func (p *Pool) runBatch(ctx context.Context, w *workers.Worker, b batch, done fu
 		}
 	}
 	return nil
+}
+
+// nextRow returns the row of the first run of a batch. A costly run of a user's own model gets a
+// fresh worker, into which no value is carried over.
+func (p *Pool) nextRow(ctx context.Context, w *workers.Worker, b batch) (Row, error) {
+	if p.isBuiltIn {
+		r, err := p.replicate(ctx, w, b)
+		return r.Row, err
+	}
+	var isFresh, isTrial bool
+	if !w.IsInBatch() {
+		isFresh, isTrial = p.costs.choose(b.Like.Point)
+	}
+	if isFresh {
+		w.End()
+	}
+	// The row keeps this even if the worker dies, which leaves its past unknown.
+	b.Like.Isolated = p.isWorkerPerRun()
+	r, err := p.replicate(ctx, w, b)
+	if err != nil {
+		return r.Row, err
+	}
+	if r.past == workers.NoRuns {
+		r.Row = r.Row.isolated()
+	}
+	r.startup = w.Startup()
+	p.costs.note(r, isTrial)
+	endsSweep := r.Row.Refused || (r.Row.Error != "" && !p.sweep.Skip)
+	if endsSweep && r.past > workers.NoRuns {
+		return p.checkFailure(ctx, w, b.first())
+	}
+	return r.Row, nil
+}
+
+// checkFailure repeats a run that has failed in a used worker. The failure would end the sweep before
+// the check of the workers.
+func (p *Pool) checkFailure(ctx context.Context, w *workers.Worker, task Row) (Row, error) {
+	r, err := p.replicateAfresh(ctx, w, task)
+	row := r.Row.isolated()
+	if err != nil || row.Error != "" {
+		return row, err
+	}
+	differences := []string{"whether it fails"}
+	if !p.workerPerRun.Swap(true) {
+		p.notify(leakNotice(task, differences))
+	}
+	return row.markedWith(differences), nil
+}
+
+// replicateAfresh is replicate in a worker that has performed no run.
+func (p *Pool) replicateAfresh(ctx context.Context, w *workers.Worker, task Row) (reply, error) {
+	w.End() // The fresh process takes its place, and so needs no more memory.
+	return p.replicate(ctx, w, batchOf(task))
 }
 
 // replicate performs the first run of a batch with its retries, and replaces the process if that
@@ -186,6 +247,8 @@ func (p *Pool) replicate(ctx context.Context, w *workers.Worker, b batch) (reply
 			case dead.WasKilled && kills > 0:
 				kills--
 				continue
+			case dead.WasUsed && !dead.WasKilled && !p.isBuiltIn:
+				continue // What earlier runs have left behind may have caused the crash.
 			case !dead.WasReady:
 				return r, fmt.Errorf("a worker process did not start: %s; does this program's main "+
 					"function call cli.Main or sweep.Init?", dead.Reason)
@@ -200,7 +263,7 @@ func (p *Pool) replicate(ctx context.Context, w *workers.Worker, b batch) (reply
 		if retries--; r.Row.Error == "" || r.Row.Refused || retries < 0 {
 			return r, nil
 		}
-		if !p.repetitions.isBuiltIn {
+		if !p.isBuiltIn {
 			w.End() // A retry must not find what the failed run has left behind.
 		}
 	}

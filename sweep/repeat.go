@@ -2,224 +2,203 @@ package sweep
 
 import (
 	"context"
+	"crypto/rand"
+	"errors"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
-	"time"
 
-	"golang.org/x/sync/semaphore"
-
-	"github.com/simnode/simnode/sweep/internal/workers"
+	"golang.org/x/sync/errgroup"
 )
 
 // A worker performs one run after another, so a model's package variables can carry values from run
-// to run. A pool either rules that out, by giving each run a fresh worker, or looks for it, by
-// repeating some runs in a fresh worker. The pool chooses by the wall time that each way costs. A
-// model whose runs repeat has the same results either way.
+// to run. A costly run gets a fresh worker, which rules that out; see costs.go. Any other row says
+// which worker has computed it. When a Drive has all its rows, it repeats the last run of each such
+// worker in a fresh one, and stores the verdict as a row.
 //
-// Once a run has differed, the pool gives each run a fresh worker, and marks a row. Whoever finds
-// that row in a ledger hides all rows of used workers; see carry_over.go. A run that differs between
-// two fresh workers ends the sweep.
+// The check needs only the ledger. So whoever completes a sweep also checks the workers of a
+// process that was stopped or killed, of a lost part, and of another design.
+
+// maxDifferences is how many names Row.Unrepeatable holds.
+const maxDifferences = 20
+
+// WorkerPast is what a worker had done before a run of a user's own model. It is zero for a fresh
+// worker.
+type WorkerPast struct {
+	// Worker is a random name of the process.
+	Worker string `json:"worker"`
+	// Runs is the number of its earlier runs.
+	Runs int `json:"runs"`
+	// Kind sets apart the runs for which the worker's last run cannot vouch.
+	Kind runKind `json:"kind,omitempty"`
+}
+
+// runKind says what a run of a used worker can show. The values are stored.
+type runKind int
+
 const (
-	// smallShare is the reciprocal of the share of a pool's time that optional repetitions may take.
-	smallShare = 20
-	// unnoticedTime is how long optional repetitions may take in all, even in a short sweep.
-	unnoticedTime = 200 * time.Millisecond
-	// firstOptional is the number of runs in used workers at which the first optional repetition is
-	// due.
-	firstOptional = 8
-	// costlyRun is the wall time from which a run is not repeated if fresh workers cost less.
-	costlyRun = time.Second
-	// fewRuns is the number of runs for each worker below which a costly run is never repeated.
-	fewRuns = 10
-	// maxDifferences is how many names Row.Unrepeatable holds.
-	maxDifferences = 20
+	// atOtherPoint is a success at another point than that of the worker's first run.
+	atOtherPoint runKind = iota
+	// atFirstPoint is any other success. It cannot show a variable that is computed once from the
+	// parameters.
+	atFirstPoint
+	// failedRun has no results, and shows only whether a variable has made it fail.
+	failedRun
 )
 
-// repetitions decides which runs of a pool are repeated, and holds the verdict.
-type repetitions struct {
-	// isBuiltIn is set if the model has only simnode's own code. Its runs need no repetition, since
-	// tests show that they carry no values over.
-	isBuiltIn bool
-	// workerPerRun is set once each run gets a fresh worker.
-	workerPerRun atomic.Bool
-	// lock guards the fields below. It is held during a repetition, so that no row of a used worker
-	// is stored before the verdict, which a kill would then lose.
-	lock  *semaphore.Weighted
-	began time.Time
-	// runs counts the runs that could have been repeated.
-	runs int
-	// next is the value of runs from which an optional repetition is due.
-	next int
-	// checked is the highest past of a successful run that was repeated.
-	checked workers.Past
-	// checkedFailure is set once a failed run was repeated.
-	checkedFailure bool
-	// spent is the wall time of all repetitions.
-	spent time.Duration
-	// last is the wall time of the latest repetition.
-	last time.Duration
-	// differences is nil as long as all runs of used workers have repeated.
-	differences []string
-	// skipped makes skipsRepetition notify the user only once.
-	skipped sync.Once
+// runSeries is the runs of one kind in one worker.
+type runSeries struct {
+	worker string
+	kind   runKind
 }
 
-func newRepetitions() *repetitions {
-	return &repetitions{lock: semaphore.NewWeighted(1), began: time.Now()}
+func (p WorkerPast) series() runSeries { return runSeries{p.Worker, p.Kind} }
+
+func newWorkerName() string { return rand.Text()[:10] }
+
+// workerHistory is what a worker process remembers of its runs.
+type workerHistory struct {
+	name       string
+	runs       int
+	firstPoint int
 }
 
-// due reports whether to repeat a run.
-func (c *repetitions) due(r reply, elapsed time.Duration) bool {
+// add counts a run, and returns the past for its row.
+func (h *workerHistory) add(r Row) WorkerPast {
+	past := WorkerPast{Worker: h.name, Runs: h.runs}
+	h.runs++
 	switch {
-	case r.Row.Error != "":
-		return !c.checkedFailure
-	case r.past > c.checked:
-		return true
+	case past.Runs == 0:
+		h.name = newWorkerName()
+		h.firstPoint = r.Point
+	case r.Error != "":
+		past.Kind = failedRun
+	case r.Point == h.firstPoint:
+		past.Kind = atFirstPoint
 	}
-	return c.runs >= c.next && c.spent+c.last <= max(elapsed/smallShare, unnoticedTime)
+	return past
 }
 
-// note records that a run was repeated.
-func (c *repetitions) note(r reply, took time.Duration) {
-	if r.Row.Error == "" {
-		c.checked = max(c.checked, r.past)
-	} else {
-		c.checkedFailure = true
+// lastRuns has the last counted row of each series.
+type lastRuns map[runSeries]Row
+
+// noteLastRun records a counted row for checkWorkers. d.mu must be held.
+func (d *Drive) noteLastRun(r Row) {
+	if r.After.Runs == 0 || d.Review == nil || d.Review.isConfirmed(r.After) {
+		return
 	}
-	c.next = max(2*c.runs, firstOptional)
-	c.spent += took
-	c.last = took
-}
-
-// SetPools tells the pool how many pools share the runs of the sweep, by default 1. That affects
-// only its speed. SetPools must be called before Run.
-func (p *Pool) SetPools(n int) { p.pools = max(n, 1) }
-
-// UseWorkerPerRun gives each further run of a user's own model a fresh worker. It can be called at
-// any time.
-func (p *Pool) UseWorkerPerRun() { p.repetitions.workerPerRun.Store(true) }
-
-func (p *Pool) isWorkerPerRun() bool {
-	return p.repetitions.workerPerRun.Load() && !p.repetitions.isBuiltIn
-}
-
-func (p *Pool) runsPerWorker() float64 {
-	runs := float64(p.sweep.Template.Points) * float64(p.sweep.Most)
-	return runs / float64(p.pools*p.workers.Size())
-}
-
-// skipsRepetition reports whether repeating a run like r would be too large a share of the work.
-// The user is told so once.
-func (p *Pool) skipsRepetition(r reply) bool {
-	if r.Wall < costlyRun || r.Row.Error != "" || p.runsPerWorker() >= fewRuns {
-		return false
+	if series := r.After.series(); r.After.Runs > d.lastRuns[series].After.Runs {
+		d.lastRuns[series] = r
 	}
-	p.repetitions.skipped.Do(func() {
-		p.notify(fmt.Sprintf("these runs are too few and costly to repeat one in a fresh worker: "+
-			"use %s check to test that the model carries nothing from run to run", p.sweep.Program))
+}
+
+// uncheckedRuns returns the runs that checkWorkers has to repeat.
+func (d *Drive) uncheckedRuns() []Row {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return slices.DeleteFunc(slices.Collect(maps.Values(d.lastRuns)), func(r Row) bool {
+		elsewhere := d.lastRuns[runSeries{r.After.Worker, atOtherPoint}]
+		isCovered := r.After.Kind == atFirstPoint && elsewhere.After.Runs > r.After.Runs
+		return isCovered || d.Review.isConfirmed(r.After)
 	})
-	return true
 }
 
-// prefersFreshWorkers reports whether a repetition of a run like r would be a large share of a
-// worker's time, and would cost more than starting a worker for each run.
-func (p *Pool) prefersFreshWorkers(r reply, startup time.Duration) bool {
-	each := p.runsPerWorker()
-	if each >= smallShare || r.Wall < costlyRun || r.Replayed {
-		return false
+// checkWorkers repeats the last runs of the used workers whose rows the pass has counted, all at
+// once. It returns errOvertaken if a run differs.
+func (d *Drive) checkWorkers(ctx context.Context) error {
+	runs := d.uncheckedRuns()
+	if len(runs) == 0 {
+		return nil
 	}
-	// With a repetition, two workers are started too.
-	return (each-2)*startup.Seconds() <= r.Wall.Seconds()
+	d.Review.isChecking.Store(true)
+	var told sync.Once
+	tell := func(text string) { told.Do(func() { d.notify(text) }) }
+	group, inner := errgroup.WithContext(ctx)
+	group.SetLimit(max(d.Parallel, 1))
+	for _, was := range runs {
+		group.Go(func() error { return d.checkRun(inner, was, tell) })
+	}
+	if err := group.Wait(); err != nil || !d.isOvertaken() {
+		return err
+	}
+	return errOvertaken
 }
 
-// replicateAndCheck is replicate, with the defences against values that a worker carries over.
-func (p *Pool) replicateAndCheck(ctx context.Context, w *workers.Worker, b batch) (Row, error) {
-	// The row keeps this even if the worker dies, which leaves its past unknown.
-	b.Like.Isolated = p.isWorkerPerRun()
-	r, err := p.replicate(ctx, w, b)
-	if p.repetitions.isBuiltIn {
-		return r.Row, err
+// checkRun repeats a run of a used worker, and stores the verdict.
+func (d *Drive) checkRun(ctx context.Context, was Row, tell func(string)) error {
+	if d.isOvertaken() {
+		return nil
 	}
-	if r.past == workers.NoRuns {
-		r.Row = r.Row.isolated()
-	}
-	if err == nil && (r.past > workers.NoRuns || (b.Like.Isolated && r.past == workers.NoRuns)) {
-		r.Row, err = p.check(ctx, w, b.first(), r)
-	}
-	if p.prefersFreshWorkers(r, w.Startup()) {
-		w.End()
-	}
-	return r.Row, err
-}
-
-// check returns the row of a run, after repeating the run if that is due. Once a run has differed,
-// all rows of used workers are marked, so that none is stored without the verdict.
-func (p *Pool) check(ctx context.Context, w *workers.Worker, task Row, r reply) (Row, error) {
-	c, row := p.repetitions, r.Row
-	// A run that has ended just before a signal is still stored, unless it has to wait.
-	if !c.lock.TryAcquire(1) {
-		if err := c.lock.Acquire(ctx, 1); err != nil {
-			return row, err
-		}
-	}
-	defer c.lock.Release(1)
-	if p.isWorkerPerRun() && !row.Isolated {
-		return row.markedWith(c.differences), nil
-	}
-	c.runs++
-	// A repetition ends the worker, so it waits for the end of a batch.
-	if w.IsInBatch() || !c.due(r, time.Since(c.began)) || p.skipsRepetition(r) {
-		return row, nil
-	}
-	began := time.Now()
-	fresh, differences, err := p.compareWithFresh(ctx, w, task, row)
+	fresh, err := d.repeat(ctx, was)
 	if err != nil {
-		return row, err
+		return err
 	}
-	c.note(r, time.Since(began))
+	if fresh.Timeout > 0 {
+		d.notify(fmt.Sprintf("cannot check that %s repeats in a fresh worker: %s", was.name(), fresh.Error))
+		return nil
+	}
+	differences := differencesOf(was, fresh)
+	mayDiffer := was.Error == "" && was.predates(len(d.Sweep.Template.Model.Corrections))
 	switch {
 	case differences == nil:
-		return row, nil
-	case row.Isolated:
-		return task.unrepeatable(differences), nil
+		return d.storeVerdict(fresh.confirming(was))
+	case mayDiffer: // The summary says so. The fresh row must not replace one that was counted.
+		return nil
 	}
-	c.differences = differences
-	p.UseWorkerPerRun()
-	p.notify(fmt.Sprintf("%s, repeated in a fresh worker, differs in %s, as with a package "+
-		"variable: starting again with a worker for each run", task.name(), strings.Join(differences, ", ")))
+	tell(leakNotice(was, differences))
 	// This run is known to show the cause, so it is the best test of whether fresh workers help.
-	// After an error, the fresh row still takes the verdict to the ledger.
-	if _, still, _ := p.compareWithFresh(ctx, w, task, fresh); still != nil {
-		return task.unrepeatable(still), nil
-	}
-	return fresh.markedWith(differences), nil
-}
-
-// compareWithFresh repeats a run in a fresh worker, and names what differs from its row. Nothing
-// differs if that worker dies.
-func (p *Pool) compareWithFresh(
-	ctx context.Context, w *workers.Worker, task, was Row,
-) (fresh Row, differences []string, _ error) {
-	r, err := p.replicateAfresh(ctx, w, task)
+	again, err := d.repeat(ctx, was)
 	if err != nil {
-		return r.Row, nil, err
+		return err
 	}
-	if r.past == workers.UnknownPast {
-		p.notify(fmt.Sprintf("cannot check that %s repeats in a fresh worker: %s",
-			task.name(), r.Row.Error))
-		return r.Row, nil, nil
+	if still := differencesOf(fresh, again); still != nil && again.Timeout == 0 {
+		return d.storeVerdict(fresh.unrepeatable(still))
 	}
-	return r.Row.isolated(), differencesOf(was, r.Row), nil
+	return d.storeVerdict(fresh.markedWith(differences))
 }
 
-// replicateAfresh is replicate in a worker that has performed no run.
-func (p *Pool) replicateAfresh(ctx context.Context, w *workers.Worker, task Row) (reply, error) {
-	w.End() // The fresh process takes its place, and so needs no more memory.
-	return p.replicate(ctx, w, batchOf(task))
+// repeat has the Runner compute a row again.
+func (d *Drive) repeat(ctx context.Context, was Row) (fresh Row, _ error) {
+	err := d.Runner(ctx, was.Point, []int{was.Replication}, func(r Row) error {
+		fresh = r
+		return nil
+	})
+	fresh.Key = d.Sweep.pointKey(was.Point)
+	fresh.encoded = nil
+	return fresh, err
+}
+
+func (d *Drive) storeVerdict(r Row) error {
+	d.mu.Lock()
+	d.kept++
+	d.mu.Unlock()
+	return d.Ledger.Append(r)
+}
+
+// runCheckedPass is runPass, followed by the check of the workers if results follow from the pass.
+func (d *Drive) runCheckedPass(ctx context.Context) error {
+	ended := d.runPass(ctx)
+	if ended != nil && !errors.Is(ended, errPlaced) {
+		return ended
+	}
+	if err := d.checkWorkers(ctx); err != nil {
+		return err
+	}
+	return ended
+}
+
+func (d *Drive) notify(text string) {
+	if d.Notify != nil {
+		d.Notify(text)
+	}
+}
+
+func leakNotice(r Row, differences []string) string {
+	return fmt.Sprintf("%s, repeated in a fresh worker, differs in %s, as with a package "+
+		"variable: starting again with a worker for each run", r.name(), strings.Join(differences, ", "))
 }
 
 // name returns what messages call the row's run.
@@ -231,53 +210,66 @@ func (r Row) isolated() Row {
 	return r
 }
 
-// unrepeatable returns the row of a task whose run differs between two fresh workers.
-func (r Row) unrepeatable(differences []string) Row {
-	r.Refused = true
-	r = r.failedWith("two fresh workers differ in " + strings.Join(differences, ", "))
-	return r.isolated().markedWith(differences)
-}
-
-// markedWith returns the row with the differences that a repetition has shown, if any.
-func (r Row) markedWith(differences []string) Row {
-	if differences != nil {
-		r.Unrepeatable, r.encoded = differences, nil
-	}
+// confirming returns the row of a repetition that agrees with was.
+func (r Row) confirming(was Row) Row {
+	r.Confirms = was.After
 	return r
 }
 
-// differencesOf names what differs between two rows of one run, or returns nil.
+// unrepeatable returns the row that ends a sweep, for a run that differs between two fresh workers.
+func (r Row) unrepeatable(differences []string) Row {
+	task := Row{Point: r.Point, Replication: r.Replication, Key: r.Key, At: r.At, Build: r.Build, Commit: r.Commit}
+	task.Refused = true
+	task = task.failedWith("two fresh workers differ in " + strings.Join(differences, ", "))
+	return task.isolated().markedWith(differences)
+}
+
+// markedWith returns the row with the differences that a repetition has shown.
+func (r Row) markedWith(differences []string) Row {
+	r.Unrepeatable = differences
+	r.encoded = nil
+	return r
+}
+
+// differencesOf names what differs between two rows of one run, or returns nil. It compares only
+// what both have, since an earlier command may have asked for other outputs, series or tables.
 func differencesOf(a, b Row) []string {
 	if (a.Error == "") != (b.Error == "") {
 		return []string{"whether it fails"}
 	}
-	names := slices.Concat(
-		differingKeys("", a.Outputs, b.Outputs),
-		differingKeys("", a.Infinite, b.Infinite),
-		differingKeys("the series ", a.Curves, b.Curves))
-	for _, f := range a.Tables {
-		if !slices.Contains(b.Tables, f) {
-			names = append(names, "the table "+f.Table)
+	var names []string
+	for name := range a.Outputs {
+		if _, inBoth := b.Outputs[name]; inBoth && a.output(name) != b.output(name) {
+			names = append(names, name)
 		}
-	}
-	if !reflect.DeepEqual(a.Flows, b.Flows) {
-		names = append(names, "the traffic of links")
 	}
 	if a.Digest != b.Digest {
 		names = append(names, "the digest")
 	}
+	// Another build may store the same records in another form.
+	if a.Build == b.Build {
+		names = append(names, differingRecords(a, b)...)
+	}
 	slices.Sort(names)
-	names = slices.Compact(names)
 	return names[:min(len(names), maxDifferences)]
 }
 
-func differingKeys[V any](prefix string, a, b map[string]V) (names []string) {
-	for _, either := range []map[string]V{a, b} {
-		for key := range either {
-			if !reflect.DeepEqual(a[key], b[key]) {
-				names = append(names, prefix+key)
-			}
+// differingRecords is differencesOf for series, tables and traffic.
+func differingRecords(a, b Row) (names []string) {
+	for name, curve := range a.Curves {
+		other, inBoth := b.Curves[name]
+		if inBoth && curve.End == other.End && !reflect.DeepEqual(curve, other) {
+			names = append(names, "the series "+name)
 		}
+	}
+	for _, f := range b.Tables {
+		inBoth := slices.ContainsFunc(a.Tables, func(other TableFile) bool { return other.Table == f.Table })
+		if inBoth && !slices.Contains(a.Tables, f) {
+			names = append(names, "the table "+f.Table)
+		}
+	}
+	if len(a.Flows) > 0 && len(b.Flows) > 0 && !reflect.DeepEqual(a.Flows, b.Flows) {
+		names = append(names, "the traffic of links")
 	}
 	return names
 }

@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -12,10 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/sweep/internal/workers"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -23,20 +22,25 @@ import (
 // its result deaths is the parameter of that name.
 func leaky() sim.Model {
 	type params struct {
-		Leak   string       `default:"result" enum:"result,state,cache,failure,late,process,edit"`
-		Deaths int          `default:"10"`
-		Sleep  sim.Duration `default:"0 s"`
+		Leak   string `default:"result" enum:"result,state,cache,failure,crash,once,process,edit,none"`
+		Deaths int    `default:"10"`
+		// Share is that of the runs which leave something behind.
+		Share float64 `default:"1"`
 	}
-	var runs, cached int
+	var runs, cached, left int
 	return sim.Define(sim.Model{Name: "leaky", Version: 1}, func(b *sim.Builder, p *params) error {
 		type state struct{ N int }
 		b.SetEnd(sim.Time(sim.Second))
 		kind := sim.DefineKind[state](b, "town", "")
 		sim.Add(kind, sim.Vec{}, state{})
 		ticks := sim.DefineCounter(b, "ticks", "", "")
+		found := 0
 		sim.OnStart(kind, func(c *sim.Context, s *state) {
 			ticks.Add(c, 1)
-			time.Sleep(time.Duration(p.Sleep))
+			found = left
+			if c.Rand().Bernoulli(p.Share) {
+				left++
+			}
 			runs++
 			if runs == 1 {
 				cached = p.Deaths
@@ -46,23 +50,26 @@ func leaky() sim.Model {
 			}
 		})
 		b.Results(func(*sim.Final) (map[string]any, error) {
-			deaths := cached
-			if p.Leak == "result" {
-				deaths *= runs
+			deaths := p.Deaths
+			if p.Leak == "cache" {
+				deaths = cached
 			}
-			if p.Leak == "late" && runs > 2 {
+			if p.Leak == "result" {
+				deaths += found
+			}
+			if p.Leak == "once" && runs == 3 {
 				deaths++
 			}
 			if p.Leak == "process" {
 				deaths = os.Getpid()
 			}
-			if p.Leak == "edit" {
-				deaths = p.Deaths
-				if os.Getenv("LEAKY_EDIT") == strconv.Itoa(p.Deaths) {
-					deaths++
-				}
+			if p.Leak == "edit" && os.Getenv("LEAKY_EDIT") == strconv.Itoa(p.Deaths) {
+				deaths++
 			}
-			if p.Leak == "failure" && runs > 1 {
+			if p.Leak == "crash" && found > 0 {
+				os.Exit(1)
+			}
+			if p.Leak == "failure" && found > 0 {
 				return nil, errors.New("registered twice")
 			}
 			return map[string]any{"cases": 10, "deaths": deaths}, nil
@@ -117,8 +124,8 @@ func TestValuesCarriedFromRunToRunReachNoResult(t *testing.T) {
 	wantFreshResults(t, got, 8, 10)
 }
 
-// foundLateLeak stores the row with which a pool reports the leak, as if a kill had followed it.
-func foundLateLeak(t *testing.T, s *Sweep, out string) {
+// foundLeak stores the row with which a check reports the leak, as if a kill had followed it.
+func foundLeak(t *testing.T, s *Sweep, out string) {
 	t.Helper()
 	ledger := newFileLedger(filepath.Join(out, ledgerDir), s.id+"-"+version.Build()+"-0of0-")
 	row := Row{Replication: 99, Key: s.pointKey(0), Unrepeatable: []string{"deaths"}}
@@ -128,13 +135,13 @@ func foundLateLeak(t *testing.T, s *Sweep, out string) {
 
 func TestStoredRunsOfUsedWorkersNeverCountAgain(t *testing.T) {
 	const section = "replications: 5, vary: {params.deaths: [1]}"
-	s, out := diceSweep(t, section, "model=leaky", "params.leak=late"), t.TempDir()
+	s, out := diceSweep(t, section, "model=leaky", "params.leak=once"), t.TempDir()
 	if got, _ := ran(t, s, Options{Out: out, Workers: 1}); got.Points[0].Outputs["deaths"].Max != 2 {
-		t.Fatal("the leak was found too early for this test")
+		t.Fatal("the last run has shown the leak, which this test must hide")
 	}
-	foundLateLeak(t, s, out)
+	foundLeak(t, s, out)
 	// Another design must not copy the runs either.
-	wider := diceSweep(t, strings.Replace(section, "[1]", "[1, 5]", 1), "model=leaky", "params.leak=late")
+	wider := diceSweep(t, strings.Replace(section, "[1]", "[1, 5]", 1), "model=leaky", "params.leak=once")
 	got, _ := ran(t, wider, Options{Out: out})
 	wantFreshResults(t, got, 10, 1, 5)
 	for range 2 {
@@ -147,12 +154,12 @@ func TestStoredRunsOfUsedWorkersNeverCountAgain(t *testing.T) {
 }
 
 func TestAMergeReplacesTheRunsOfAPartThatHasMissedTheLeak(t *testing.T) {
-	s := diceSweep(t, "replications: 10", "model=leaky", "params.leak=late")
+	s := diceSweep(t, "replications: 10", "model=leaky", "params.leak=once")
 	outs := []string{t.TempDir(), t.TempDir()}
 	for i, out := range outs {
 		ran(t, s, Options{Out: out, Part: Part{i, 2}, Workers: 1})
 	}
-	foundLateLeak(t, s, outs[1])
+	foundLeak(t, s, outs[1])
 	parts, err := FindParts(t.Context(), outs, testModels())
 	check(t, err)
 	defer parts.Close()
@@ -181,14 +188,46 @@ func TestARunThatDiffersInFreshWorkersEndsTheSweepForGood(t *testing.T) {
 	}
 }
 
-func TestFewCostlyRunsGetFreshWorkers(t *testing.T) {
-	tier.Full(t)
-	t.Parallel()
-	s := diceSweep(t, "replications: 2", "model=leaky", "params.sleep=1s")
-	got, last := ran(t, s, Options{Workers: 1})
-	wantFreshResults(t, got, 2, 10)
-	if last.Timing.Finished != 2 {
-		t.Errorf("%d runs were performed, want 2", last.Timing.Finished)
+func TestOnlyTheLastRunOfAUsedWorkerIsRepeated(t *testing.T) {
+	for _, c := range []struct {
+		section       string
+		work          time.Duration
+		runs, repeats int
+	}{
+		{"replications: 3", time.Hour, 3, 0},
+		{"replications: 20, vary: {params.mean: [1, 2, 3]}", 0, 60, 1},
+		{"until: {output: x, relative: 0.001}, fewest: 2, round: 1, most: 40", 0, 40, 1},
+	} {
+		o := Options{Workers: 1, measureCost: func(reply) runCost { return runCost{work: c.work} }}
+		got, last := ran(t, diceSweep(t, c.section), o)
+		if got.Runs != c.runs || last.Timing.Finished != c.runs+c.repeats {
+			t.Errorf("%+v: %d runs were performed for %d rows", c, last.Timing.Finished, got.Runs)
+		}
+	}
+}
+
+func TestAStopKeepsFinishedRunsAndTheNextCommandChecksThem(t *testing.T) {
+	const runs = 4
+	for leak, wantReused := range map[string]int{"none": runs, "result": 1} {
+		s, out := diceSweep(t, fmt.Sprint("replications: ", runs), "model=leaky", "params.leak="+leak), t.TempDir()
+		ctx, stop := context.WithCancel(t.Context())
+		said := ""
+		o := Options{Out: out, Workers: 1, Notify: func(text string) { said += text }}
+		o.measureCost = func(r reply) runCost {
+			if r.Row.Replication == runs-1 {
+				stop()
+			}
+			return runCost{}
+		}
+		stopped, err := s.Run(ctx, o)
+		stop()
+		if !errors.Is(err, context.Canceled) || stopped.Runs != runs || !strings.Contains(said, "not checked") {
+			t.Fatalf("%s: the stopped sweep gives %v, and has said %q", leak, err, said)
+		}
+		got, last := ran(t, s, Options{Out: out, Workers: 1})
+		if wantFreshResults(t, got, runs, 10); last.Reused != wantReused {
+			t.Errorf("%s: %d runs are reused, want %d", leak, last.Reused, wantReused)
+		}
 	}
 }
 
@@ -251,31 +290,33 @@ func TestAFinishedSweepWhoseRunsHaveChangedIsRefused(t *testing.T) {
 	ran(t, s, o)
 }
 
-func TestRepetitionsAreASmallShareOfTheWork(t *testing.T) {
-	const runs = 1000
-	for cost, want := range map[time.Duration]int{time.Second: 6, time.Minute: 1} {
-		c, r := newRepetitions(), reply{past: workers.BeganAtThisPoint}
-		for c.runs = 1; c.runs <= runs; c.runs++ {
-			if c.due(r, time.Duration(c.runs)*time.Second) {
-				c.note(r, cost)
+func TestARunIsCostlyIfTheStartOfAWorkerIsASmallShare(t *testing.T) {
+	const runs, ms = 30, time.Millisecond
+	for name, c := range map[string]struct {
+		// first is the reply of a fresh worker, and later that of a used one.
+		first, later reply
+		wantFresh    int
+	}{
+		"cheap":           {reply{Wall: 50 * ms, startup: ms}, reply{Wall: 50 * ms}, 1},
+		"costly":          {reply{Wall: time.Second, startup: ms}, reply{Wall: time.Second}, runs - 1},
+		"slow process":    {reply{Wall: time.Second, startup: time.Second}, reply{Wall: time.Second}, 1},
+		"large input":     {reply{Wall: time.Minute + ms, Setup: time.Minute}, reply{Wall: ms}, 1},
+		"replay of a run": {reply{Wall: time.Minute, Replayed: true}, reply{Wall: ms, Replayed: true}, 1},
+		"lazy table":      {reply{Wall: time.Minute}, reply{Wall: ms}, trialAfter},
+	} {
+		costs, fresh := newRunCosts(1), 0
+		for i := range runs {
+			r := c.later
+			isFresh, isTrial := costs.choose(0)
+			if isFresh || i == 0 {
+				r = c.first
+				r.Row.Isolated = true
+				fresh++
 			}
+			costs.note(r, isTrial)
 		}
-		if got := int(c.spent / cost); got != want {
-			t.Errorf("%d runs of 1s have %d repetitions of %v, want %d", runs, got, cost, want)
+		if fresh != c.wantFresh {
+			t.Errorf("%s: %d runs have fresh workers, want %d", name, fresh, c.wantFresh)
 		}
-	}
-}
-
-func TestFewCostlyRunsAreNotRepeatedAndTheUserIsTold(t *testing.T) {
-	for section, want := range map[string]int{"replications: 9": 1, "replications: 10": 0} {
-		told := 0
-		p := diceSweep(t, section).NewPool(1, 1)
-		p.notify = func(string) { told++ }
-		costly := reply{Wall: time.Minute}
-		p.skipsRepetition(costly)
-		if p.skipsRepetition(costly) != (want == 1) || p.skipsRepetition(reply{}) || told != want {
-			t.Errorf("%s: %d notices, want %d and as many kinds of run skipped", section, told, want)
-		}
-		p.Close()
 	}
 }

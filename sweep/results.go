@@ -152,6 +152,9 @@ func (e *execution) writeFinalResults(ctx context.Context, d *Drive, ended error
 		return s, err
 	case err != nil:
 		e.Notify(fmt.Sprintf("the results so far cannot be written: %v", err))
+	case s != nil && len(d.uncheckedRuns()) > 0:
+		e.Notify("the results so far are not checked for values that a package variable carries from run " +
+			"to run: the same command checks them when it completes the sweep")
 	}
 	return s, ended
 }

@@ -86,11 +86,15 @@ type Row struct {
 	Tables []TableFile `json:"tables,omitempty"`
 	// DeclaredTables names the tables of the model, if one that the sweep keeps is not among them.
 	DeclaredTables []string `json:"declared_tables,omitzero"`
-	// Unrepeatable names what differed when this run, or an earlier one of its pool, was repeated in
-	// a fresh worker. From then on, only rows with Isolated count.
+	// Unrepeatable names what differed when this run was repeated in a fresh worker. From then on,
+	// only rows with Isolated count.
 	Unrepeatable []string `json:"unrepeatable,omitempty"`
 	// Isolated is set if a worker has performed this run of a user's own model before any other.
 	Isolated bool `json:"isolated,omitempty"`
+	// After is what the worker had done before this run. Older rows do not say.
+	After WorkerPast `json:"after,omitzero"`
+	// Confirms is the After of a row that this row has repeated with the same results.
+	Confirms WorkerPast `json:"confirms,omitzero"`
 	// Warnings are those that a single run would give: about the model, its results and its input.
 	Warnings []string `json:"warnings,omitempty"`
 	Error    string   `json:"error,omitempty"`
@@ -149,6 +153,7 @@ func (r Row) combine(other Row) Row {
 			r.combined = other.addBuilds(r.combined)
 		}
 		r.Isolated = r.Isolated && other.Isolated
+		r.After = other.After // It goes with the outputs.
 		r.Tables = joinTables(r.Tables, other.Tables)
 		r.Corrections = min(r.Corrections, other.Corrections)
 		maps.Copy(r.Outputs, other.Outputs)
@@ -231,9 +236,14 @@ type replicator struct {
 	memoryRead time.Time
 	// fault is the reply.Fault of the latest run.
 	fault string
+	// setup is the reply.Setup of the latest run.
+	setup time.Duration
+	// history is nil unless this is a worker of a user's own model.
+	history *workerHistory
 }
 
 func (r *replicator) run(ctx context.Context, row Row) Row {
+	began := time.Now()
 	if row.At != nil && !slices.Equal(row.At, r.Template.Position(row.Point)) {
 		if err := r.Template.Place(row.Point, row.At); err != nil {
 			return row.failedWith(err.Error())
@@ -247,6 +257,7 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 		}
 		r.point, r.variant = row.Point, v
 	}
+	r.setup = time.Since(began)
 	o := r.runOptions(row.Point, row.Replication)
 	o.Regions = r.regions
 	o.Spare = &r.spare
@@ -257,7 +268,9 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 	var program *sim.Program
 	draws := newDrawWatch(row.Replication)
 	result, err := replicate.Run(ctx, func(seed uint64, antithetic bool) (*sim.Program, error) {
+		began := time.Now()
 		p, warnings, err := r.variant.ProgramAndWarnings(seed, antithetic)
+		r.setup += time.Since(began)
 		aboutInput = warnings
 		draws.follow(p)
 		if err == nil && o.Split == nil {

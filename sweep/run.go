@@ -67,8 +67,9 @@ type Options struct {
 
 	// counted says whose rows count. Run and Merge set it once, for all their executions.
 	counted *counted
-	// schedule is nil except in tests.
-	schedule *checkpointSchedule
+	// schedule and measureCost are nil except in tests.
+	schedule    *checkpointSchedule
+	measureCost func(reply) runCost
 }
 
 // shownOut returns Out without the parameters of a URL.
@@ -167,7 +168,9 @@ func (e *execution) run(ctx context.Context, sources []*outputStore, lock bool) 
 	o := e.Options
 	e.pool = e.newPool(o.Workers, o.Regions, o.Spares)
 	e.pool.SetNotify(o.Notify)
-	e.pool.SetPools(o.Part.Of)
+	if o.measureCost != nil {
+		e.pool.costs.measure = o.measureCost
+	}
 	e.pool.points = e.knownPoints()
 	defer e.pool.Close()
 	if archive.IsURL(o.Out) {
@@ -309,6 +312,7 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	e.pool.checkpoints = checkpoints
 	d := &Drive{Sweep: e.Sweep, Ledger: e.ledger, Part: e.Part, Parallel: e.Workers, Brief: e.Brief}
 	d.Review = e.ledger.review
+	d.Notify = e.Notify
 	e.keepTables(d, merging)
 	// A part that merges was asked for the runs of its own model, and a user's model may be edited.
 	if !merging || e.Merge || e.isOwnModel() {

@@ -287,6 +287,9 @@ func TestStoredRowsAreReusedOnlyIfTheyFit(t *testing.T) {
 	files, _ := filepath.Glob(filepath.Join(out, ledgerDir, "*.rows"))
 	data, err := os.ReadFile(files[0])
 	check(t, err)
+	if at := bytes.Index(data, []byte(`"confirms":`)); at >= 0 { // The rows of repeated runs come last.
+		data = data[:bytes.LastIndexByte(data[:at], '\n')+1]
+	}
 	data[20] ^= 1
 	check(t, os.WriteFile(files[0], data[:len(data)-1], 0o600))
 	s := diceSweep(t, "replications: 5")

@@ -96,6 +96,8 @@ type reply struct {
 	Row    Row
 	Wall   time.Duration
 	Memory int64
+	// Setup is the part of Wall in which the model was set up. A worker's first setup reads the inputs.
+	Setup time.Duration `json:",omitempty"`
 	// Replayed is set if the worker has repeated the original run of a fork, which it does once.
 	Replayed bool `json:",omitempty"`
 	// CannotContinue is set if the error of Row is about the checkpoint in batch.Continues.
@@ -105,6 +107,8 @@ type reply struct {
 
 	// past is what the worker had done before this run. The pool sets it.
 	past workers.Past
+	// startup is the wall time that the worker's process took to get ready. The pool sets it.
+	startup time.Duration
 }
 
 // rowEnd follows the row in an encoded reply.
@@ -142,6 +146,9 @@ func serveSweep(parent *workers.Parent, models []sim.Model) error {
 
 func (s *Sweep) answerBatches(ctx context.Context, parent *workers.Parent, g greeting) error {
 	r := &replicator{Sweep: s, regions: g.Regions, tables: g.Tables}
+	if s.isOwnModel() {
+		r.history = new(workerHistory)
+	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	if g.Checkpoints != nil {
@@ -189,6 +196,10 @@ func (r *replicator) answer(ctx context.Context, task Row) reply {
 	began := time.Now()
 	row := r.run(ctx, task)
 	a := reply{Row: row, Wall: time.Since(began)}
+	if r.history != nil {
+		a.Row.After = r.history.add(row)
+		a.Setup = r.setup
+	}
 	if time.Since(r.memoryRead) > memoryInterval {
 		r.memory, r.memoryRead = summary.PeakRSS(), time.Now()
 	}

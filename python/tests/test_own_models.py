@@ -80,8 +80,8 @@ def processes_of(call, runs):
 @pytest.mark.parametrize("call", [simnode.sweep, simnode.evaluate])
 def test_the_runs_of_a_call_share_processes_and_calls_do_not(call):
     first, second = processes_of(call, 200), processes_of(call, 200)
-    # The command and its worker, and a worker for each repetition: two, and then at 8, 16, ... 128.
-    assert 2 <= len(first) <= 9
+    # The command, its worker, and a fresh worker that repeats the last run.
+    assert 2 <= len(first) <= 3
     assert first.isdisjoint(second)
 
 

@@ -14,12 +14,12 @@ import (
 	"github.com/simnode/simnode/sweep"
 )
 
-// rowsStored counts the lines in a sweep's ledger.
+// rowsStored counts the rows in a sweep's ledger, but for those of repeated runs.
 func rowsStored(out string) (n int) {
 	files, _ := filepath.Glob(filepath.Join(out, "ledger", "*.rows"))
 	for _, name := range files {
 		data, _ := os.ReadFile(name)
-		n += bytes.Count(data, []byte("\n"))
+		n += bytes.Count(data, []byte("\n")) - bytes.Count(data, []byte(`"confirms":`))
 	}
 	return n
 }

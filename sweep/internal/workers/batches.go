@@ -87,33 +87,24 @@ func (p *Process) noteReply(point int, o Outcome) {
 	if o.Failed {
 		p.unanswered = 0
 	}
-	if p.firstPoint == nil {
-		p.firstPoint = new(point)
-	}
+	p.isUsed = true
 }
 
-// Past is what a process had done before a run. The values are stored.
+// Past is what a process had done before a run. The values are stored, and all those above NoRuns
+// mean the same.
 type Past int
 
 const (
-	// UnknownPast is that of a process that has not answered.
-	UnknownPast Past = iota
+	// unknownPast is that of a process that has not answered.
+	unknownPast Past = iota
 	NoRuns
-	// BeganAtThisPoint means that the first run was of the same point. A repetition in a fresh
-	// process then reveals a variable that accumulates.
-	BeganAtThisPoint
-	// beganAtOtherPoint means that the first run was of another point. A repetition then also reveals
-	// a variable that is computed once from the parameters.
-	beganAtOtherPoint
+	someRuns
 )
 
-// PastBefore returns the past of the process for its next run, which is of the given point.
-func (p *Process) PastBefore(point int) Past {
-	switch {
-	case p.firstPoint == nil:
-		return NoRuns
-	case *p.firstPoint == point:
-		return BeganAtThisPoint
+// Past returns the past of the process for its next run.
+func (p *Process) Past() Past {
+	if p.isUsed {
+		return someRuns
 	}
-	return beganAtOtherPoint
+	return NoRuns
 }

@@ -57,8 +57,8 @@ type Process struct {
 	stuck string
 	// startup is the wall time that the process took to get ready.
 	startup time.Duration
-	// firstPoint is the point of its first run, or nil until that has ended.
-	firstPoint *int
+	// isUsed is set once a run has ended.
+	isUsed bool
 	// unanswered is the number of runs that the process has been sent, and will still reply to.
 	unanswered int
 	recent     pointTime
@@ -244,6 +244,8 @@ type Death struct {
 	WasKilled, WasStarved bool
 	// WasReady is set if the process had answered the greeting.
 	WasReady bool
+	// WasUsed is set if it had completed a run.
+	WasUsed bool
 }
 
 func (d *Death) Error() string { return d.Err.Error() }
@@ -254,7 +256,7 @@ func (d *Death) Unwrap() error { return d.Err }
 func (p *Process) death(err error) *Death {
 	return &Death{
 		Err: err, Reason: p.reason, Stuck: p.stuck,
-		WasKilled: p.killed, WasStarved: p.starved.Load(), WasReady: p.isReady,
+		WasKilled: p.killed, WasStarved: p.starved.Load(), WasReady: p.isReady, WasUsed: p.isUsed,
 	}
 }
 

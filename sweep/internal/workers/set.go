@@ -248,8 +248,7 @@ func (w *Worker) ensureProcess(t Task) (err error) {
 		// A process that was killed within a batch is kept until its replies are read, since the first
 		// run without a reply is the one that has exhausted the memory.
 		wasKilledIdle := p.starved.Load() && !p.IsInBatch()
-		isUsed := p.firstPoint != nil
-		if !p.gone() && !wasKilledIdle && !(t.Fresh && isUsed) {
+		if !p.gone() && !wasKilledIdle && !(t.Fresh && p.isUsed) {
 			return nil
 		}
 		p.end()

@@ -239,6 +239,7 @@ func (w *Driver) complete(ctx context.Context, job *control.Job) ([]byte, error)
 		Brief:    true,
 	}
 	drive.Requester = client.Build()
+	drive.Notify = func(message string) { w.host.Log.Warn(message, "job", job.ID) }
 	drive.TableDir = string(w.host.keptTables(job.ID))
 	drive.FetchTable = d.fetchTable
 	run := &sweepRun{dispatcher: d, drive: drive, began: time.Now(), trends: &w.trends}

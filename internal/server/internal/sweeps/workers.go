@@ -165,7 +165,6 @@ func (w *Workers) startCrew(job *control.Job, id string) *crew {
 		pool := s.NewPool(c.workers, job.Spec.Regions)
 		defer pool.Close()
 		pool.SetNotify(func(message string) { w.host.Log.Warn(message, "job", job.ID) })
-		pool.SetPools(len(job.Nodes()))
 		pool.SetTableDir(string(w.host.keptTables(job.ID)))
 		c.pool.Store(pool)
 		var group sync.WaitGroup
