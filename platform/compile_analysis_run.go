@@ -31,10 +31,15 @@ func (r *references) addRunSettings() {
 	for _, path := range singleValues(sweep.Get("linked")) {
 		r.addVaried(path)
 	}
+	choose := sweep.Get("choose")
+	for _, e := range choose.Get("limits").Entries() {
+		r.addOutput(e.KeyNode())
+	}
 	fit := sweep.Get("fit")
 	for _, outputs := range []scenario.Node{
 		sweep.Get("outputs"), sweep.Get("over_time"), sweep.Get("keep_tables"), sweep.Get("until"),
 		sweep.Get("split").Get("series"), fit.Get("minimize"), fit.Get("maximize"), fit.Get("series"),
+		choose.Get("minimize"), choose.Get("maximize"),
 	} {
 		for _, output := range singleValues(outputs) {
 			r.addOutput(output)

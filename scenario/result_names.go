@@ -104,6 +104,11 @@ func (s *Sweep) namedOutputs() (named [][2]string) {
 	if s.Fit != nil && s.Fit.Output != "" {
 		named = append(named, [2]string{"sweep.fit", s.Fit.Output})
 	}
+	if s.Choose != nil {
+		for _, name := range s.Choose.Outputs() {
+			named = append(named, [2]string{chooseKey, name})
+		}
+	}
 	return named
 }
 

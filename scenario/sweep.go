@@ -17,8 +17,8 @@ import (
 type Sweep struct {
 	// Design is grid, latin, sobol, saltelli, morris, table or fit.
 	Design string
-	// Fewest and Most bound the replications of a point. They are equal without Until. Both are
-	// even numbers if Antithetic is set.
+	// Fewest and Most bound the replications of a point. They are equal without Until and Choose.
+	// Both are even numbers if Antithetic is set.
 	Fewest, Most int
 	// Round is the number of replications between two checks of precision. It is an even number if
 	// Antithetic is set.
@@ -43,6 +43,8 @@ type Sweep struct {
 	KeepTables []string
 	// Fit is nil unless Design is fit.
 	Fit *Fit
+	// Choose is nil unless the sweep stops running the points that cannot be the best.
+	Choose *Choose
 }
 
 // combines reports whether the design has a point for each combination of values.
@@ -92,11 +94,12 @@ func (sr sweepReader) readSweep() {
 	before := sr.count
 	var keys sweepKeys
 	n := sr.section("sweep")
-	if !sr.readKeys(n, "sweep", &keys, "vary", "linked", "until", "split", "fit", "baseline") || sr.count != before {
+	if !sr.readKeys(n, "sweep", &keys, "vary", "linked", "until", "split", "fit", "choose", "baseline") || sr.count != before {
 		return
 	}
 	sr.sweep = Sweep{Design: cmp.Or(keys.Design, gridDesign), Common: keys.Common, Antithetic: keys.Antithetic, Outputs: keys.Outputs}
 	sr.readUntil(n.Present("until"), &keys)
+	sr.readChoose(n.Present("choose"))
 	if sr.count == before {
 		sr.readReplications(keys)
 		sr.checkRepeats("sweep.outputs", keys.Outputs, quote)
@@ -115,6 +118,7 @@ func (sr sweepReader) readSweep() {
 	}
 	if sr.count == before {
 		sr.readBaseline(n.Present("baseline"))
+		sr.checkAlternatives()
 	}
 }
 
@@ -206,13 +210,19 @@ func (sr sweepReader) readReplications(keys sweepKeys) {
 		sr.add(place{File: "--replications"}, "", faultf(fmt.Sprintf("expected 1 to %d", maxReplications), "%d is out of range", n))
 	case n%2 == 1 && s.Antithetic:
 		sr.add(place{File: "--replications"}, "", faultf(pairs, "%d is odd", n))
+	case n > 0 && s.Choose != nil:
+		s.Until = nil
+		keys = sweepKeys{Replications: n, Round: keys.Round}
+		sr.readChoiceRuns(keys)
+	case s.Choose != nil:
+		sr.readChoiceRuns(keys)
 	case n > 0:
 		s.Until = nil
 		s.Fewest = n
 		s.Most = n
 		keys = sweepKeys{Round: keys.Round}
 	case s.Until == nil && keys.Fewest+keys.Most > 0:
-		sr.reject("sweep", "add until, or use replications for a fixed number", "fewest and most have no effect without until")
+		sr.reject("sweep", "add until or choose, or use replications for a fixed number", "fewest and most have no effect without until")
 	case s.Until == nil:
 		s.Fewest = cmp.Or(keys.Replications, 30)
 		s.Most = s.Fewest

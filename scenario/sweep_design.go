@@ -77,6 +77,9 @@ func (b *binder) steps(path string) []string {
 	if key, ok := strings.CutPrefix(path, mappingsKey+"."); ok {
 		return mappingSteps(key)
 	}
+	if key, ok := strings.CutPrefix(path, limitsKey+"."); ok {
+		return limitSteps(key)
+	}
 	key, ok := strings.CutPrefix(path, "sweep.vary.")
 	if !ok {
 		return splitPath(path)

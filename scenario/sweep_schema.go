@@ -10,13 +10,13 @@ import (
 // and the schema.
 type (
 	sweepKeys struct {
-		Replications int          `min:"1" max:"1000000000" doc:"Runs per point; default 30"`
+		Replications int          `min:"1" max:"1000000000" doc:"Runs per point; default 30. With choose, the same as most"`
 		Design       string       `enum:"grid,latin,sobol,saltelli,morris" doc:"How points are placed; default grid."`
 		Points       int          `min:"1" max:"100000000" doc:"Size of a latin or sobol design; blocks of saltelli; paths of morris"`
 		Common       bool         `doc:"Use the same seeds at every point."`
 		Antithetic   bool         `doc:"Run replications in antithetic pairs."`
-		Fewest       int          `min:"2" max:"1000000000" doc:"Minimum runs per point with until; default 30"`
-		Most         int          `min:"2" max:"1000000000" doc:"Maximum runs per point with until; default 100000"`
+		Fewest       int          `min:"2" max:"1000000000" doc:"Minimum runs per point with until or choose; default 30, or 10 with choose"`
+		Most         int          `min:"2" max:"1000000000" doc:"Maximum runs per point with until or choose; default 100000, or 10000 with choose"`
 		Round        int          `min:"1" max:"1000000000" doc:"Runs between checks of precision; default 100"`
 		Confidence   float64      `above:"0" doc:"Level of the intervals shown, such as 0.95"`
 		Outputs      []string     `doc:"Outputs to keep; default all."`
@@ -35,6 +35,16 @@ type (
 		Starts    int      `min:"1" max:"64" doc:"Searches that run in parallel; default 2"`
 		Rounds    int      `min:"1" max:"1000" doc:"Maximum points per search; default 200"`
 		Tolerance float64  `above:"0" doc:"Convergence tolerance of a search, as a fraction of each range; default 0.001"`
+	}
+	chooseKeys struct {
+		Minimize string `doc:"The output whose mean should be lowest."`
+		Maximize string `doc:"The output whose mean should be highest."`
+		Within   string `doc:"The difference in that output that does not matter, with its unit."`
+	}
+	limitKeys struct {
+		AtMost  string `param:"at_most" doc:"The highest mean that is allowed, with its unit."`
+		AtLeast string `param:"at_least" doc:"The lowest mean that is allowed, with its unit."`
+		Within  string `doc:"How near to the limit a mean may be taken for either side, with its unit."`
 	}
 	distributionKeys struct {
 		Distribution string  `enum:"uniform,triangular,normal,lognormal,exponential,weibull" doc:"The type of distribution."`
@@ -97,7 +107,10 @@ func sweepSchema() object {
 	target := keysSchema[targetKeys](object{}, "output")
 	values := object{"oneOf": []any{object{"type": "array", "minItems": 1}, keysSchema[rangeKeys](object{}, "from", "to"),
 		keysSchema[distributionKeys](object{}, "distribution")}}
+	limits := object{"type": []string{"object", "null"}, "description": "Limits on the means of outputs, by output.",
+		"additionalProperties": keysSchema[limitKeys](object{}, "within")}
 	return withDoc(keysSchema[sweepKeys](object{
+		"choose": withDoc(keysSchema[chooseKeys](object{"limits": limits}, "within"), "Run each point only until the best one is known."),
 		"vary": object{"type": []string{"object", "null"}, "description": "A list, a range or a distribution of values for each path.",
 			"propertyNames": object{"pattern": `^(end|inputs|(params|space)\..+)$`}, "additionalProperties": values},
 		"linked": object{"type": []string{"array", "null"}, "description": "Groups of varied paths that advance together.",
