@@ -31,7 +31,7 @@ func (s *Sweep) countingFromCheckpoint(cache *scenario.TableCache) (*Sweep, erro
 	if err != nil {
 		// The command line would print scenario.Problems without the words before them.
 		return nil, usage.Errorf("forks count from their checkpoint on, as with %s, unless you ask for the "+
-			"whole run with %w:\n%v", override, diagnosis.Set("warm_up=0"), err)
+			"whole run with %w:\n%v", override, diagnosis.Set("warm_up=0s"), err)
 	}
 	counting.isLoaded = s.isLoaded
 	for _, line := range s.Template.Warnings {

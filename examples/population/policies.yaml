@@ -1,7 +1,7 @@
 # Forks of a run of study.yaml: give the sweep that run's checkpoint with --from.
 model: population
 end: 120 d
-warm_up: 0  # the attack rates include those who were infected before the fork
+warm_up: 0 s  # the attack rates include those who were infected before the fork
 params:
   people: people.parquet
 record:

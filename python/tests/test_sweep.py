@@ -69,6 +69,8 @@ def test_a_sweep_forks_from_a_checkpoint():
         simnode.run("queue-mm1", data="d", flags=["--pace=100"], progress=interrupt)
     fork, plain = (simnode.sweep("queue-mm1", from_=d, replications=2) for d in ("d", None))
     assert len({*fork.runs.digest, *plain.runs.digest}) == 4
+    assert fork.summary["fork"]["counted_from_s"] == fork.summary["fork"]["time_s"] > 0
+    assert "fork" not in plain.summary
 
 
 def test_an_interrupted_sweep_keeps_its_runs(caplog):
@@ -166,7 +168,12 @@ def test_the_table_of_a_fork_begins_at_its_checkpoint():
         simnode.run("airspace-us", end="5 min", data="d", flags=["--pace=1"], progress=interrupt)
     with pytest.warns(simnode.SimnodeWarning, match="rows from the checkpoint at"):
         fork = simnode.sweep(
-            "airspace-us", end="5 min", from_="d", replications=1, keep_tables=["flights"]
+            "airspace-us",
+            end="5 min",
+            warm_up="0 s",
+            from_="d",
+            replications=1,
+            keep_tables=["flights"],
         )
     assert fork.table("flights").time_s.min() > 0
 

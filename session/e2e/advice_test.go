@@ -370,8 +370,9 @@ func TestTheAdviceOfARefusedForkArrives(t *testing.T) {
 				{fork(same, start, "params.stock=5"), 65},
 				{fork(coopWith[forkedParams, sim.None](coop{}), at, "params.stock=5"), 60},
 			}},
-		{"leave warm_up unchanged, or set it to the time of the checkpoint or later",
-			fork(same, at, "warm_up=10 min"), []remedy{{fork(same, at, "warm_up=40 min"), 60}}},
+		{"remove warm_up to count from the checkpoint on, set it to a later time, or set it to 0 to keep all that the original run has counted",
+			fork(same, at, "warm_up=10 min"),
+			[]remedy{asBefore, {fork(same, at, "warm_up=50 min"), 60}, {fork(same, at, "warm_up=0s"), 60}}},
 		{"this program fails in the first", fork(coop{panics: true}.withField(), at), nil},
 		// The remaining rows replace the run.
 		{orCorrections + "fork from a run of this one", fork(doubled, at),

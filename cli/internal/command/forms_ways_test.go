@@ -159,11 +159,11 @@ func outputIn(t *testing.T, row map[string]string, output string) float64 {
 	return numberIn(t, row, strings.ReplaceAll(output, ".", "_"))
 }
 
-// forksGive expects an output that another seed changes at most by rounding.
+// forksGive expects an output of the whole run that another seed changes at most by rounding.
 func forksGive(output string, want float64) cell {
 	return func(t *testing.T, run *formRun) {
 		data, _ := run.stopped(t)
-		for _, row := range run.replicated(t, "--from", data, "--set", "sweep.outputs=["+output+"]") {
+		for _, row := range run.replicated(t, "--from", data, "--set", "warm_up=0s", "--set", "sweep.outputs=["+output+"]") {
 			if got := outputIn(t, row, output); !(math.Abs(got-want) < 1e-12) {
 				t.Errorf("%s is %g, not %g", output, got, want)
 			}

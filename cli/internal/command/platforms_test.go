@@ -138,7 +138,7 @@ func TestPlatformsResumeOnNodesAndFork(t *testing.T) {
 	}
 	// Two lamps count 1 until the checkpoint, and the point's gain after it.
 	data := filepath.Join(dir, "d")
-	got, _ := litInRuns(t, file, "--from", data, "--vary", "params.gain=0,1")
+	got, _ := litInRuns(t, file, "--from", data, "--set", "warm_up=0s", "--vary", "params.gain=0,1")
 	if len(got) != 2 || got[0] >= 18 || got[1] != 18 {
 		t.Errorf("the forks give %v", got)
 	}

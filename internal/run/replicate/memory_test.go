@@ -122,7 +122,7 @@ func TestALargeForkHoldsItsStatesOnce(t *testing.T) {
 	look := func(phase string) { peaks[phase] = max(peaks[phase], heapBytes()-before) }
 	models := []sim.Model{vault(look)}
 
-	from.Set = []string{"params.closing=2h"}
+	from.Set = []string{"params.closing=2h", "warm_up=0s"}
 	s, err := sweep.Load(t.Context(), from, models)
 	check(t, err)
 	if held := heapBytes() - before; held > boxes<<10/8 {
