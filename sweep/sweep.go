@@ -180,7 +180,7 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 			return nil, err
 		}
 	}
-	return w, nil
+	return w.countingFromCheckpoint(options.Cache)
 }
 
 // hasStoredFork reports whether the runs start from a checkpoint that came with a stored Spec, as in
