@@ -114,6 +114,7 @@ func TestDesignsGiveTheSameFilesHoweverTheyRun(t *testing.T) {
 		"table: data.csv",
 		"design: saltelli, points: 4, vary: {params.mean: {distribution: lognormal, median: 2, sigma: 1}}",
 		"design: morris, points: 4, " + meanRange,
+		"design: sobol, points: 8, vary: {params.mean: {distribution: exponential, mean: 2}, params.mark: [a, b]}",
 		"fit: {maximize: x, survey: 3, rounds: 6}, " + meanRange,
 	}
 	for _, section := range tier.Pick(sections[:1], sections) {

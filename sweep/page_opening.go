@@ -212,9 +212,7 @@ func (p *page) addEffects() (plots []report.Figure) {
 				}
 				c.Lines = append(c.Lines, withoutParams(e.Parameter)+": "+size)
 			}
-			if of.Chance != nil {
-				c.Lines = append(c.Lines, of.Chance.cardLine())
-			}
+			c.Lines = append(c.Lines, of.Chance.cardLines()...)
 			plots = append(plots, p.effectsChart(of).Figure())
 		}
 		p.Cards = append(p.Cards, c)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/record/report"
+	"github.com/simnode/simnode/internal/results/titles"
 )
 
 // This file words and draws Summary.Samples. It reads only what the summary's JSON has.
@@ -84,9 +85,9 @@ func (s *display) describeMeans(name string, samples []Sample) string {
 		text := joinWords(format.text(o.Mean)+s.suffixOf(name, &o.Output), format.interval(o.Estimate))
 		return text + withLabel(sample.name())
 	}
-	opening := fmt.Sprintf("Over %s draws, %s", report.Number(float64(draws)), s.title(name))
+	opening := fmt.Sprintf("Over %s draws, “%s”", report.Number(float64(draws)), s.title(name))
 	if draws == 1 {
-		opening = "In the only draw, " + s.title(name)
+		opening = "In the only draw, “" + s.title(name) + "”"
 	}
 	slices.SortStableFunc(samples, func(a, b Sample) int {
 		return cmp.Compare(a.Outputs[name].Mean, b.Outputs[name].Mean)
@@ -140,10 +141,14 @@ func (s *display) sampleTable() Decision {
 	for _, name := range answers {
 		format := s.meanFormat(name)
 		for _, sample := range s.Samples {
-			d.Rows = append(d.Rows, DecisionRow{
-				Point: len(d.Rows), Name: s.withUnit(name) + withLabel(sample.name()),
-				Cells: s.outcomeIn(sample, name).tableCells(format),
-			})
+			o := s.outcomeIn(sample, name)
+			title := s.withUnit(name)
+			if o.Proportion && s.unit(name) == titles.Percent {
+				title = s.title(name) + " (% of the runs)"
+			}
+			row := DecisionRow{Point: len(d.Rows), Name: title + withLabel(sample.name())}
+			row.Cells = o.tableCells(format)
+			d.Rows = append(d.Rows, row)
 		}
 	}
 	d.Notes = s.sampleNotes(answers)
@@ -211,7 +216,10 @@ func (s *display) sampleNotes(answers []string) []string {
 	if slices.ContainsFunc(answers, isUnseen) {
 		notes = append(notes, "“"+inEveryRun+"”: a rare other value may have been missed.")
 	}
-	return append(notes, "All outputs are in "+sampleFile+".")
+	if len(answers) < len(s.Outputs) {
+		notes = append(notes, sampleFile+" has these figures for all outputs.")
+	}
+	return notes
 }
 
 // sampleListing returns the outputs that a terminal has room for.

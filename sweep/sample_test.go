@@ -94,7 +94,7 @@ func TestASampleOpensWithItsMeanAndSpread(t *testing.T) {
 	}
 	var text bytes.Buffer
 	check(t, got.Print(&text, summary.Short))
-	sentence := "Over 256 draws, bill averages 6,798 [6,356, 7,276], and 90 % of the runs give"
+	sentence := "Over 256 draws, “bill” averages 6,798 [6,356, 7,276], and 90 % of the runs give"
 	wantTexts(t, "text", text.String(), sentence, o.Bins.bars(), "draw of a")
 	wantTexts(t, "full text", printed(t, got), sentence, "bill 256 "+o.String())
 	wantTexts(t, "page", resultText(t, dir, summary.Page), sentence, "bill: single runs of all draws")
@@ -298,7 +298,7 @@ func TestSobolsTableHasTheShareOfChance(t *testing.T) {
 	wantWithin(t, "the share in runs", c.InRuns.Mean, 0.5, 0.06)
 	wantWithin(t, "the share in means", c.InMeans.Mean, 0.25, 0.05)
 	wantTexts(t, "text", printed(t, got), "(chance, in a single run) "+c.InRuns.String())
-	wantTexts(t, "page", resultText(t, dir, summary.Page), c.cardLine())
+	wantTexts(t, "page", resultText(t, dir, summary.Page), "chance in a single run: "+quantity(c.InRuns.times(100), " %"))
 	wantTexts(t, sensitivityFile, resultText(t, dir, sensitivityFile), ",chance,", fmt.Sprint(c.InRuns.Mean))
 
 	got, _ = generatedSummary(t, section+", replications: 1", g)
@@ -310,4 +310,15 @@ func TestSobolsTableHasTheShareOfChance(t *testing.T) {
 
 	got, _ = generatedSummary(t, section+", replications: 2, common: true", g, "sweep.points=16")
 	wantTexts(t, "text", printed(t, got), "The share of chance is unknown")
+}
+
+func TestRunsWithoutRandomNumbersLeaveNothingToChance(t *testing.T) {
+	got, _ := ran(t, designed(t, ishigamiRanges+"  design: saltelli\n  points: 4\n  outputs: [ishigami]", ""), Options{})
+	if c := got.Sensitivity[0].Chance; c.InRuns != (Estimate{N: 4}) {
+		t.Errorf("got %+v", c)
+	}
+	got, _ = ran(t, designed(t, ishigamiRanges+"  design: latin\n  points: 4\n  common: true\n  outputs: [plane]", ""), Options{})
+	if sample := got.Samples[0]; sample.SharesLuck || !sample.Outputs["plane"].hasInterval() {
+		t.Errorf("got %+v", sample)
+	}
 }

@@ -193,17 +193,21 @@ func (c *Chance) rows() [][]string {
 	}
 }
 
-// cardLine returns the line about chance on the card of an answer.
-func (c *Chance) cardLine() string {
-	inRuns := c.InRuns.times(100)
-	switch {
-	case !c.isMeasured():
-		return "chance: " + boundsText(inRuns, " "+titles.Percent)
-	case shareText(c.InMeans) == shareText(c.InRuns):
-		return "chance: " + quantity(inRuns, " "+titles.Percent)
+// cardLines returns what the card of an answer says about chance. c may be nil.
+func (c *Chance) cardLines() []string {
+	percent := func(e Estimate) string {
+		if !c.isMeasured() {
+			return boundsText(e.times(100), " "+titles.Percent)
+		}
+		return quantity(e.times(100), " "+titles.Percent)
 	}
-	return "chance: " + quantity(c.InMeans.times(100), " "+titles.Percent) +
-		", but in a single run " + quantity(inRuns, " "+titles.Percent)
+	switch {
+	case c == nil:
+		return nil
+	case shareText(c.InMeans) == shareText(c.InRuns):
+		return []string{"chance: " + percent(c.InRuns)}
+	}
+	return []string{"chance: " + percent(c.InMeans), "chance in a single run: " + percent(c.InRuns)}
 }
 
 // aboutChance explains the shares of chance in the design saltelli.

@@ -8,7 +8,7 @@ BETA = {"distribution": "lognormal", "median": 2, "sigma": 0.3}
 
 def drawn(vary: dict[str, object], replications: int) -> simnode.SweepResult:
     return simnode.sweep(
-        "epidemic",
+        {"model": "epidemic"},
         vary,
         params={"population": 200},
         end="30 d",
