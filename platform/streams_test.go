@@ -188,6 +188,7 @@ sweep: {vary: {params.n: [1, 2]}, %s}
 		{"spawn(a)", "common: true", "", true},
 		{"spawn(a)", "antithetic: true", "", true},
 		{"spawn(a)", "common: false", "", false},
+		{"spawn(a)", "replications: 2", "", false},
 		{"spawn(a)", "common: true", "streams: stable", false},
 		{"spawn(a)", "common: true", "streams: by_id", false},
 		{"pass", "common: true", "", false},

@@ -25,8 +25,10 @@ type Sweep struct {
 	Round int
 	Until []Target
 	// Confidence is the level of the intervals shown.
-	Confidence         float64
-	Common, Antithetic bool
+	Confidence float64
+	// Common gives all points the same seeds. That is the default of a grid or a table.
+	Common     bool
+	Antithetic bool
 	// Outputs are those to keep; empty means all.
 	Outputs []string
 	// Skip makes the sweep continue when a run still fails after Retries further attempts.

@@ -23,6 +23,7 @@ func (t *Template) Family() [32]byte {
 	}
 	h := l.hashInputs(l.end, l.space)
 	l.hashInputsFile(h)
+	h.text("in any order") // It must never equal a ReleasedFamily, whose members have one order.
 	l.hashMappings(h)
 	l.record.hash(h)
 	h.node(l.root.Present("start"))

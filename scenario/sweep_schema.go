@@ -13,7 +13,7 @@ type (
 		Replications int          `min:"1" max:"1000000000" doc:"Runs per point; default 30. With choose, the same as most"`
 		Design       string       `enum:"grid,latin,sobol,saltelli,morris" doc:"How points are placed; default grid."`
 		Points       int          `min:"1" max:"100000000" doc:"Size of a latin or sobol design; blocks of saltelli; paths of morris"`
-		Common       bool         `doc:"Use the same seeds at every point."`
+		Common       bool         `doc:"Use the same seeds at every point; default true for a grid or a table, and otherwise false."`
 		Antithetic   bool         `doc:"Run replications in antithetic pairs."`
 		Fewest       int          `min:"2" max:"1000000000" doc:"Minimum runs per point with until or choose; default 30, or 10 with choose"`
 		Most         int          `min:"2" max:"1000000000" doc:"Maximum runs per point with until or choose; default 100000, or 10000 with choose"`

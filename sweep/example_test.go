@@ -37,7 +37,7 @@ func Example() {
 	}
 	// Output:
 	// servers 1: 4.02 s, interval [3.48 4.65], from 10 runs
-	// servers 2: 0.18 s, interval [0.17 0.20], from 10 runs
+	// servers 2: 0.20 s, interval [0.18 0.21], from 10 runs
 }
 
 // Any replication can be repeated alone, for example to debug it.
@@ -51,5 +51,5 @@ func ExampleSweep_Command() {
 	const point, replication = 1, 7
 	fmt.Println(s.Command(point, replication))
 	// Output:
-	// simnode run ../scenarios/queue-mm1.yaml --set params.servers=2 --seed 833977976227150
+	// simnode run ../scenarios/queue-mm1.yaml --set params.servers=2 --seed 4612023580509101
 }

@@ -65,15 +65,22 @@ func (s *Sweep) releasedMembers(store *outputStore) []string {
 	return store.marked(s.familyMark(s.Template.ReleasedFamily()))
 }
 
+// otherMembers returns the sorted ids of the other members of the sweep's family.
+func (s *Sweep) otherMembers(store *outputStore) []string {
+	ids := slices.Concat(store.marked(s.familyMark(s.Template.Family())), s.releasedMembers(store))
+	slices.Sort(ids)
+	return slices.DeleteFunc(slices.Compact(ids), func(id string) bool { return id == s.id })
+}
+
 // familyFiles lists the files of rows of the other members of the sweep's family, sorted.
 func (s *Sweep) familyFiles(store *outputStore) (names []string) {
 	if len(s.Template.Factors) == 0 {
 		return nil
 	}
-	members := slices.Concat(store.marked(s.familyMark(s.Template.Family())), s.releasedMembers(store))
+	members := s.otherMembers(store)
 	rowsName := rowsPattern()
 	for _, name := range slices.Sorted(maps.Keys(store.sizes)) {
-		if id := idOf(name); id != s.id && slices.Contains(members, id) && rowsName.MatchString(name) {
+		if slices.Contains(members, idOf(name)) && rowsName.MatchString(name) {
 			names = append(names, name)
 		}
 	}

@@ -26,7 +26,7 @@ func (s *Sweep) extraFiles() (names []string) {
 	if len(s.OverTime) > 0 {
 		names = append(names, bandsFile)
 	}
-	if s.Template.IsSample() {
+	if s.Template != nil && s.Template.IsSample() {
 		names = append(names, sampleFile)
 	}
 	if s.Fit != nil {

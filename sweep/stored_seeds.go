@@ -41,7 +41,7 @@ func (s *Sweep) withStoredSeeds(ctx context.Context, store *outputStore, c *coun
 	if !s.Template.SharesByDefault {
 		return s, nil
 	}
-	ids := s.releasedMembers(store)
+	ids := s.otherMembers(store)
 	if c != nil { // A user's model begins anew unless it has adopted the rows.
 		ids = slices.DeleteFunc(ids, func(id string) bool { return !store.hasRows(id) })
 	}
@@ -65,17 +65,17 @@ func (s *Sweep) withStoredSeeds(ctx context.Context, store *outputStore, c *coun
 	return s, nil
 }
 
-// keepsSeeds reports whether the sweep that an earlier release has stored under an id had a seed
-// for each point by default. Without an origin, that is assumed of every sweep but s.
+// keepsSeeds reports whether the member of the family with an id has a seed for each point by
+// default. That is assumed of a member of an earlier release that has no origin to tell.
 func (s *Sweep) keepsSeeds(ctx context.Context, store *outputStore, id string) (bool, error) {
 	var began origin
-	if !store.hasOrigin(id) {
-		return id != s.id, nil
+	if store.hasOrigin(id) {
+		if err := store.read(ctx, id+originSuffix, &began); isStoreFailure(err) {
+			return false, err
+		}
 	}
-	if err := store.read(ctx, id+originSuffix, &began); isStoreFailure(err) {
-		return false, err
-	} else if err != nil {
-		return id != s.id, nil
+	if began.Spec.Bundle == nil {
+		return slices.Contains(s.releasedMembers(store), id), nil
 	}
 	return began.Spec.Identity([]sim.Model{s.Template.Model}).KeepsSeeds(), nil
 }

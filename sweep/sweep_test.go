@@ -222,7 +222,7 @@ func TestVarianceReduction(t *testing.T) {
 		return result.Points[point].Outputs["x"]
 	}
 	plain := x("", 0)
-	if 2*plain.Mean != x(", common: true", 1).Mean || 2*plain.Mean == x("", 1).Mean {
+	if 2*plain.Mean != x("", 1).Mean || 2*plain.Mean == x(", common: false", 1).Mean {
 		t.Error("points share their random numbers if and only if these are common")
 	}
 	// Antithetic exponentials have the correlation 1 - π²/6.

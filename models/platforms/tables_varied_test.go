@@ -50,7 +50,9 @@ func wantOnlyTheSecondPointToChange(t *testing.T, text, file, was, now string, o
 		return template
 	}
 	before, after := open(was), open(now)
-	if before.PointHash(0) != after.PointHash(0) || before.PointHash(1) == after.PointHash(1) || before.Hash == after.Hash {
+	paths := before.Axes()[0]
+	isSame := func(point int) bool { return before.PointHash(point, paths) == after.PointHash(point, paths) }
+	if !isSame(0) || isSame(1) || before.Hash == after.Hash {
 		t.Error("want another hash for the sweep, and only for the point whose table has changed")
 	}
 }
