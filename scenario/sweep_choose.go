@@ -20,7 +20,7 @@ const (
 	maxLimits       = 8
 
 	// The defaults of fewest, counted in independent observations, and of most.
-	firstStage     = 10
+	firstStage     = 6
 	mostChoiceRuns = 10_000
 )
 
@@ -171,6 +171,8 @@ func (sr sweepReader) checkAlternatives() {
 	case sr.sweep.Choose == nil:
 	case !sr.sweep.combines():
 		sr.reject(chooseKey, "list the alternatives under vary or in a table", "design %s has no alternatives to choose from", sr.sweep.Design)
+	case sr.sweep.Baseline != nil:
+		sr.reject(baselineKey, "remove it, or set it to null", "cannot be combined with choose, which gives the points unequal runs")
 	case !sr.sweeping:
 	case sr.points < 2:
 		sr.reject(chooseKey, "list the alternatives under vary or in a table", "there is only one point")

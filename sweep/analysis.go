@@ -41,6 +41,13 @@ func (w *writer) beginAnalyses(ctx context.Context, dir string) (err error) {
 		}
 		w.analyses = append(w.analyses, c)
 	}
+	if w.Sweep.Choose != nil {
+		c, err := w.newChoiceWriter(dir)
+		if err != nil {
+			return err
+		}
+		w.analyses = append(w.analyses, c)
+	}
 	w.addOpener()
 	if w.Sweep.Baseline != nil {
 		c, err := w.newComparer(ctx, dir)

@@ -115,6 +115,9 @@ type screener struct {
 // preferredAnswers returns the titles that say what is better, among those of the outputs that can
 // become columns of a Decision.
 func (w *writer) preferredAnswers() []sim.ResultTitle {
+	if w.Sweep.Choose != nil {
+		return nil // A second test could contradict the choice.
+	}
 	if w.Sweep.Template.IsSample() {
 		return nil // A lucky draw is nothing that one could choose.
 	}

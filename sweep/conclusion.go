@@ -6,6 +6,8 @@ import "slices"
 // has a sentence of its own.
 func (s *display) conclude() string {
 	switch {
+	case s.Choice != nil:
+		return s.concludeChoice()
 	case s.isSample():
 		return s.concludeSample()
 	case s.opensWithDecision():

@@ -79,11 +79,13 @@ type DecisionCell struct {
 	// Interval is like "[2.91, 2.95]" or "in every run", or empty.
 	Interval string `json:"interval,omitempty"`
 	// Mark is "best", "tied" for each of several equal alternatives that are the best, "undecided" for
-	// each of several that may be the best, or empty.
+	// each of several that may be the best, or empty. In a Choice, it is "chosen", "beaten",
+	// "breaks limit" or "undecided".
 	Mark string `json:"mark,omitempty"`
 	// Difference is that from the baseline with its joint interval, as in "+2.3 [-1.5, +6.0]".
 	Difference string `json:"difference,omitempty"`
-	// Verdict judges the difference, as in "lower" or "no clear difference".
+	// Verdict judges the difference, as in "lower" or "no clear difference". In a Choice, it is
+	// like "after 12 runs".
 	Verdict string `json:"verdict,omitempty"`
 }
 
@@ -185,6 +187,9 @@ func (b *decisionBuilder) isWhole() bool { return len(b.listed) == len(b.Points)
 
 // chooseRows returns the indexes of the points to list: all of a few, in the user's order.
 func (b *decisionBuilder) chooseRows() (listed []int) {
+	if b.Choice != nil {
+		return b.Choice.closest()
+	}
 	if b.Fit != nil {
 		if best, found := b.indexOf(b.Fit.Point); found {
 			return []int{best}
@@ -286,6 +291,9 @@ func (b *decisionBuilder) row(index int, varied []factor) DecisionRow {
 	row.IsBaseline = b.Comparison != nil && b.Comparison.Baseline == point.Point
 	for _, name := range b.answers {
 		row.Cells = append(row.Cells, b.cell(name, point.Outputs[name]))
+	}
+	if b.Choice != nil {
+		b.markChoice(&row, index)
 	}
 	return row
 }

@@ -32,6 +32,8 @@ func (b *decisionBuilder) aboutRows() string {
 		return "These values have the " + b.Fit.Goal + "."
 	case b.isWhole():
 		return ""
+	case b.Choice != nil:
+		return b.aboutClosest()
 	}
 	which := "the best few in each answer"
 	if len(b.preferred()) < len(b.answers) {
@@ -62,6 +64,9 @@ func (b *decisionBuilder) allPreferred() string {
 }
 
 func (b *decisionBuilder) aboutMarks(d Decision) string {
+	if b.Choice != nil {
+		return b.aboutChoice()
+	}
 	if len(b.Points) == 1 || b.Fit != nil {
 		return ""
 	}

@@ -76,6 +76,7 @@ type Drive struct {
 	// family, unless nil, has the runs that other designs have stored.
 	family *family
 	course fitCourse
+	choice choiceCourse
 	// differs is set if this executable has repeated a stored run with other results.
 	differs bool
 	// isIsolating is what Review.hidesUsedWorkers was when the present pass began.
@@ -120,9 +121,11 @@ type Progress struct {
 	// Failed counts those of Done that have failed.
 	Failed int
 	// Left is the number of replications that remain. It is an estimate if the sweep stops by
-	// precision.
-	Left   int
-	Events uint64
+	// precision. In a choice, it covers the present round.
+	Left int
+	// Alternatives counts the points that a choice has not decided yet.
+	Alternatives int `json:",omitempty"`
+	Events       uint64
 	// Point is the earliest point in progress that has estimates.
 	Point int
 	// Estimates holds the estimates of Point, by output.
@@ -157,6 +160,7 @@ func (d *Drive) beginPass() {
 	defer d.mu.Unlock()
 	d.isIsolating = d.Review.hidesUsedWorkers()
 	d.course = fitCourse{sought: d.course.sought}
+	d.choice = choiceCourse{}
 	d.progress = Progress{}
 	d.onlyOwn = false
 	d.finished = 0
@@ -183,6 +187,9 @@ func (d *Drive) isSearching() bool { return d.Sweep.Fit != nil && d.Part.Of == 0
 
 // runPass walks over all points once.
 func (d *Drive) runPass(ctx context.Context) error {
+	if d.isChoosing() {
+		return d.runChoice(ctx)
+	}
 	if err := d.runPoints(ctx, 0); err != nil || !d.isSearching() {
 		return err
 	}
@@ -191,10 +198,17 @@ func (d *Drive) runPass(ctx context.Context) error {
 
 // runPoints runs the points from first on.
 func (d *Drive) runPoints(ctx context.Context, first int) error {
+	return d.inParallel(ctx, len(d.counts)-first, func(ctx context.Context, i int) error {
+		return d.runPoint(ctx, first+i)
+	})
+}
+
+// inParallel calls run with the numbers from 0 to n-1, up to Parallel at a time.
+func (d *Drive) inParallel(ctx context.Context, n int, run func(context.Context, int) error) error {
 	group, inner := errgroup.WithContext(ctx)
 	group.SetLimit(max(d.Parallel, 1))
-	for point := first; point < len(d.counts) && inner.Err() == nil && !d.isOvertaken(); point++ {
-		group.Go(func() error { return d.runPoint(inner, point) })
+	for i := 0; i < n && inner.Err() == nil && !d.isOvertaken(); i++ {
+		group.Go(func() error { return run(inner, i) })
 	}
 	err := cmp.Or(group.Wait(), ctx.Err())
 	if err == nil && d.isOvertaken() {
@@ -354,7 +368,7 @@ func (s *Sweep) checkOutputs(r Row) error {
 		names = append(names[:min(len(names), 30)], "series.NAME.mean (or count, sum, min, max, last)")
 		return usage.Errorf("%s: model %s produced no output %q at point %d: %sits outputs are %s", s.Spec.Name, s.Template.Model.Name, name, r.Point, hint, strings.Join(names, ", "))
 	}
-	return cmp.Or(s.checkCurves(r), s.checkObserved(r), s.checkTables(r))
+	return cmp.Or(s.checkCurves(r), s.checkObserved(r), s.checkTables(r), s.checkChoice(r))
 }
 
 // checkCount refuses too many outputs. Its example is one of them, if possible a label's mean.
@@ -401,6 +415,10 @@ func (d *Drive) Progress() Progress {
 		each = total / float64(begun)
 	}
 	total += fp.Unfused(each * float64(cmp.Or(d.planned, s.Template.Points)-d.finished-len(d.active)))
+	if d.isChoosing() {
+		total = float64(d.choice.due)
+		p.Alternatives = len(d.active)
+	}
 	p.Left = max(int(math.Round(total))-p.Done, 0)
 	return p
 }
@@ -416,6 +434,8 @@ func (s *Sweep) Status(p Progress, timeLeft string) string {
 		line += "about "
 	} else if s.Fit != nil {
 		line += "at most "
+	} else if p.Alternatives > 0 {
+		line += fmt.Sprintf("%d of %d alternatives undecided, at least ", p.Alternatives, s.Template.Points)
 	}
 	line += fmt.Sprintf("%s left (%s)", summary.Group(uint64(p.Left)), timeLeft)
 	if t := p.Timing; t.Slow() {

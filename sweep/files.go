@@ -29,6 +29,9 @@ func (s *Sweep) extraFiles() (names []string) {
 	if s.Template != nil && s.Template.IsSample() {
 		names = append(names, sampleFile)
 	}
+	if s.Choose != nil {
+		names = append(names, choiceFile)
+	}
 	if s.Fit != nil {
 		names = append(names, fitFile)
 	} else if s.block > 1 {
@@ -40,7 +43,7 @@ func (s *Sweep) extraFiles() (names []string) {
 // possibleFiles lists the results that any sweep may have written.
 func possibleFiles() []string {
 	return filesWith([]string{
-		tidyFile, tidyColumnsFile, compareFile, bandsFile, sensitivityFile, fitFile, linksMapFile, linksFile,
+		tidyFile, tidyColumnsFile, compareFile, bandsFile, sensitivityFile, fitFile, choiceFile, linksMapFile, linksFile,
 		sampleFile,
 	})
 }

@@ -15,6 +15,8 @@ type Findings struct {
 	// Sensitivity has an entry for each output that varies, in the designs saltelli and morris.
 	Sensitivity []Sensitivity `json:"sensitivity,omitempty"`
 	Fit         *Fitted       `json:"fit,omitempty"`
+	// Choice is nil unless the sweep has the key choose.
+	Choice *Choice `json:"choice,omitempty"`
 	// Samples is set if the points are drawn from distributions, in the designs sobol and latin.
 	Samples []Sample `json:"samples,omitempty"`
 }

@@ -44,6 +44,9 @@ func (s *Sweep) setID(id string) {
 	if s.Baseline != nil || len(s.OverTime) > 0 || s.Fit != nil {
 		s.rule = fingerprint(s.rule, s.Baseline, s.OverTime, s.Fit)
 	}
+	if s.Choose != nil {
+		s.rule = fingerprint(s.rule, s.Choose)
+	}
 	if len(s.KeepTables) > 0 {
 		s.rule = fingerprint(s.rule, s.KeepTables)
 	}

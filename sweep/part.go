@@ -64,7 +64,7 @@ const (
 // excessOf estimates tally.excess for all parts together from the tally of part p alone.
 func (s *Sweep) excessOf(p Part, own *tally) float64 {
 	switch n := s.partsPerPoint(p); {
-	case n == 1:
+	case n == 1 || len(s.Until) == 0:
 		return own.excess()
 	case own.n < minOwnRows*s.runsPerObservation():
 		return math.Inf(1)

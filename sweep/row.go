@@ -305,7 +305,7 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 	}
 	if r.setOutputs(&row, result); described != nil {
 		maps.Copy(row.Outputs, described.Absent)
-		if row.complete(r.wanted); row.Replication == 0 {
+		if row.complete(r.wanted); r.describesPoint(row.Replication) {
 			row.Units, row.Own = described.Units, described.Own
 			row.Fixed = fixedResults(described)
 		}

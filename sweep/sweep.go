@@ -282,6 +282,9 @@ func openWithCache(s Spec, models []sim.Model, cache *scenario.TableCache) (*Swe
 		}
 		w.fork.Cache = cache
 	}
+	if w.Choose != nil {
+		w.wanted = slices.Concat(w.Choose.Outputs(), w.wanted)
+	}
 	for _, target := range w.Until {
 		w.wanted = append(w.wanted, target.Output)
 	}

@@ -34,6 +34,8 @@ type tally struct {
 	units map[string]string
 	// networks names the networks that have flows in any row.
 	networks []string
+	// choice is nil unless the rounds of a choice depend on this tally.
+	choice *choiceValues
 }
 
 func (s *Sweep) newTally() *tally {
@@ -46,6 +48,7 @@ func (t *tally) add(r Row) {
 		return
 	}
 	t.n++
+	t.choice.add(t.sweep, r)
 	if r.Units != nil {
 		t.units = r.Units
 	}

@@ -143,6 +143,14 @@ def test_a_fit_lists_its_points():
     assert result.fit.objective.min() == result.summary["fit"]["objective"]
 
 
+def test_a_choice_lists_its_alternatives():
+    choose = {"minimize": "peak", "within": 20}
+    result = town({"beta": [4, 0.5, 8]}, 200, choose=choose)
+    assert result.choice.status.tolist() == ["beaten", "chosen", "beaten"]
+    assert result.choice.runs.sum() == result.run_count < 3 * 200
+    assert result.summary["choice"]["params"] == {"params.beta": 0.5}
+
+
 def test_a_kept_table_has_the_rows_of_single_runs():
     ends = {"end": ["8 s", "10 s"]}
     result = simnode.sweep("grid-fault", ends, replications=11, keep_tables="incidents")

@@ -59,7 +59,7 @@ func NewSweepFlags() *SweepFlags {
 
 // AddDesign adds the flags that turn any scenario into a sweep.
 func (f *SweepFlags) AddDesign(flags *pflag.FlagSet) {
-	flags.Var(&f.Replications, "replications", "number of runs at each point; replaces sweep.until (default: from the scenario, or 30)")
+	flags.Var(&f.Replications, "replications", "number of runs at each point; replaces sweep.until, and is the most with sweep.choose (default: from the scenario, or 30)")
 	flags.StringArrayVar(&f.Spec.Vary, "vary", nil, "vary a scenario value with `path=values`, such as params.radars=10,20,40 or params.load=0.5:0.9:0.1 (repeatable)")
 	flags.BoolVar(&f.Yes, "yes", false, "allow more than 100,000 points")
 }
@@ -509,6 +509,9 @@ func planRows(s *sweep.Sweep, p *sweep.Plan) [][]string {
 	if p.Round > 0 {
 		runs += fmt.Sprintf(" to %s; precision is checked after %d runs per point, then in rounds of %d",
 			summary.Group(uint64(p.MostRuns)), s.Fewest, p.Round)
+		took += " to " + roughly(p.MostTime)
+	} else if s.Choose != nil {
+		runs += fmt.Sprintf(" to %s; a choice ends when one alternative is left", summary.Group(uint64(p.MostRuns)))
 		took += " to " + roughly(p.MostTime)
 	} else if s.Fit != nil {
 		runs += fmt.Sprintf(" to %s; a fit ends when its searches have converged", summary.Group(uint64(p.MostRuns)))

@@ -135,6 +135,11 @@ class SweepResult:
         """A row for each point of a fit: round, search, objective. summary["fit"] has the best."""
         return self._optional("fit", "sweep.fit")
 
+    @property
+    def choice(self) -> Table:
+        """A row for each alternative: status and runs. summary["choice"] has the one chosen."""
+        return self._optional("choice", "sweep.choose")
+
     def mean(self, output: str) -> NDArray[np.float64]:
         """Return the mean of an output at each point. It is NaN where no run has a value."""
         return np.array([each["mean"] for each in self._estimates(output)], float)

@@ -36,6 +36,7 @@ _TEXTS = {
     "failed": "error command",
     "compare": "output verdict advice",
     "sensitivity": "output parameter",
+    "choice": "status limit",
     "tidy_columns": "name role path type unit",
 }
 _FLOATS = {
@@ -48,6 +49,7 @@ _FLOATS = {
     "chance chance_low chance_high chance_in_means chance_in_means_low chance_in_means_high "
     "mu_star mu_star_low mu_star_high mu mu_low mu_high sigma",
     "fit": "objective",
+    "choice": "beaten_by",
 }
 
 # Only what the program itself writes for a number counts as one: "007" and "1e5" are texts.

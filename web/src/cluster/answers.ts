@@ -151,7 +151,7 @@ export interface DecisionRow {
 export interface DecisionCell {
   value: string;
   interval?: string;
-  mark?: "best" | "tied" | "undecided";
+  mark?: "best" | "tied" | "undecided" | "chosen" | "beaten" | "breaks limit";
   difference?: string;
   verdict?: string;
 }

@@ -1,0 +1,168 @@
+package sweep
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/internal/base/wording"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/sweep/internal/selection"
+)
+
+// These are the values of DecisionCell.Mark that only a choice has.
+const (
+	chosenMark = "chosen"
+	beatenMark = "beaten"
+	brokenMark = "breaks limit"
+)
+
+// mostClosest is how many of many alternatives the table of a choice lists.
+const mostClosest = 10
+
+// closest returns the indexes of the alternatives to list. The one that was chosen or those that may
+// be come first, followed by those that took the most runs to rule out.
+func (c *Choice) closest() (listed []int) {
+	isOut := func(a Alternative) int {
+		if a.is(selection.Chosen) || a.is(selection.Undecided) {
+			return 0
+		}
+		return 1
+	}
+	for i := range c.Alternatives {
+		listed = append(listed, i)
+	}
+	slices.SortStableFunc(listed, func(i, j int) int {
+		a, b := c.Alternatives[i], c.Alternatives[j]
+		return cmp.Or(isOut(a)-isOut(b), b.Runs-a.Runs)
+	})
+	if len(listed) <= mostRows {
+		return listed
+	}
+	return listed[:min(max(mostClosest, c.Undecided), mostRows)]
+}
+
+// markChoice says in a row what has become of the alternative at an index, and after how many runs.
+// It marks the answer that has decided.
+func (b *decisionBuilder) markChoice(row *DecisionRow, index int) {
+	a := b.Choice.Alternatives[index]
+	column := slices.Index(b.answers, cmp.Or(a.Limit, b.Choice.Output))
+	if column < 0 {
+		return
+	}
+	cell := &row.Cells[column]
+	cell.Verdict = "after " + wording.Counted(a.Runs, "run")
+	switch selection.Status(a.Status) {
+	case selection.Chosen:
+		cell.Mark = chosenMark
+	case selection.Beaten:
+		cell.Mark = beatenMark
+	case selection.BreaksLimit:
+		cell.Mark = brokenMark
+	case selection.Undecided:
+		cell.Mark = undecidedMark
+	case selection.NoValue:
+		cell.Verdict = "left out " + cell.Verdict
+	}
+}
+
+// aboutChoice is the note that says how a choice was made, and what its intervals are worth.
+func (b *decisionBuilder) aboutChoice() string {
+	c := b.Choice
+	text := "Each alternative ran only until it was beaten"
+	method := "Kim and Nelson (KN++)"
+	if len(c.Limits) > 0 {
+		text += " or broke a limit"
+		method += " and of Andradóttir and Kim"
+	}
+	text += ", by the procedure of " + method + "."
+	for _, l := range c.Limits {
+		text += fmt.Sprintf(" A mean of %s within %s of %s may be taken for either side.",
+			b.title(l.Output), l.Within, cmp.Or(l.AtMost, l.AtLeast))
+	}
+	return text + " The means and intervals of alternatives that were dropped early are rough, and " +
+		"those with unequal runs should not be compared."
+}
+
+func (b *decisionBuilder) aboutClosest() string {
+	return fmt.Sprintf("These are %d of %s alternatives: those that stayed longest. All are in %s.",
+		len(b.listed), summary.Group(uint64(len(b.Points))), choiceFile)
+}
+
+// concludeChoice returns the conclusion of a sweep with a choice.
+func (s *display) concludeChoice() string {
+	choice := s.Choice
+	if len(s.Points) == 0 || len(s.Outputs) == 0 {
+		return ""
+	}
+	c := &concluder{decisionBuilder: newDecisionBuilder(s), varied: s.varied()}
+	goal := "lowest " + c.title(choice.Output)
+	if choice.Maximize {
+		goal = "highest " + c.title(choice.Output)
+	}
+	var claim string
+	switch {
+	case choice.Point != nil:
+		index, _ := c.indexOf(*choice.Point)
+		claim = fmt.Sprintf("Choose %s, with %s: at %s confidence, it has the %s to within %s%s",
+			c.name(index), c.value(choice.Output, index), c.level(), goal, choice.Within, c.amongThose())
+	case s.Partial:
+		claim = "More runs are needed for a choice, since the sweep has ended early"
+	case choice.Undecided > 0:
+		claim = fmt.Sprintf("More runs are needed to find the %s%s: %s undecided after %s", goal, c.amongThose(),
+			areCounted(choice.Undecided), wording.Counted(choice.Alternatives[c.listed[0]].Runs, "run"))
+	case choice.count(selection.BreaksLimit) > 0:
+		claim = "No alternative" + c.withValue() + " keeps " + c.limits()
+	default:
+		claim = c.lacksValues(strings.Join(c.choiceOutputs(), " and "))
+	}
+	return claim + c.doubts() + "."
+}
+
+func areCounted(alternatives int) string {
+	if alternatives == 1 {
+		return "1 alternative is"
+	}
+	return wording.Counted(alternatives, "alternative") + " are"
+}
+
+func (c *concluder) choiceOutputs() []string {
+	names := []string{c.Choice.Output}
+	for _, l := range c.Choice.Limits {
+		names = append(names, l.Output)
+	}
+	return slices.Compact(names)
+}
+
+// amongThose says to which alternatives a choice is confined, or returns "".
+func (c *concluder) amongThose() string {
+	text := c.withValue()
+	if len(c.Choice.Limits) > 0 {
+		text += " that keep " + c.limits()
+	}
+	if text == "" {
+		return ""
+	}
+	return " among those" + text
+}
+
+func (c *concluder) withValue() string {
+	if c.Choice.count(selection.NoValue) == 0 {
+		return ""
+	}
+	return " with a value"
+}
+
+// limits returns a text such as "Wait at most 5 min and Served at least 95 %".
+func (c *concluder) limits() string {
+	var list []string
+	for _, l := range c.Choice.Limits {
+		bound := " at most " + l.AtMost
+		if l.AtMost == "" {
+			bound = " at least " + l.AtLeast
+		}
+		list = append(list, c.title(l.Output)+bound)
+	}
+	return strings.Join(list, " and ")
+}

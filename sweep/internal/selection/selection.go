@@ -1,0 +1,226 @@
+// Package selection chooses the alternative with the best mean among those that keep some limits,
+// from as few observations as it can. It reads no files and knows no runs: the caller gives
+// [Procedure.Judge] what has been observed, observes more of the alternatives that
+// [Procedure.Open] names, and repeats that until none is open.
+//
+// Each pair of alternatives, and each limit of each alternative, is decided once, by the sequential
+// test of Kim and Nelson with updated variances (KN++, 2006). The tests are combined as in the
+// procedure AK+ of Andradóttir and Kim (2010): an alternative is dropped if it breaks a limit, or
+// loses to one that is known to keep all limits. Their proofs assume normal values, so a test here
+// also waits until a long tail could not have misled it; see outweighsLongTail.
+//
+// The choice is right unless the best alternative fails one of its limits, or another one passes the
+// single test that should have stopped it. Those tests share the risk equally (Bonferroni), which
+// also holds if the alternatives share their random numbers.
+package selection
+
+import (
+	"cmp"
+	"math"
+	"slices"
+)
+
+// Goal says what to choose.
+type Goal struct {
+	Maximize bool
+	// Within is the difference between two means that does not matter. It must be positive.
+	Within float64
+	Limits []Limit
+	// Confidence is the probability of a right choice.
+	Confidence float64
+}
+
+// Limit bounds the mean of an output.
+type Limit struct {
+	AtLeast bool
+	Bound   float64
+	// Within is the distance from Bound within which either verdict is right. It must be positive.
+	Within float64
+}
+
+// Sample is what has been observed of one output of one alternative.
+type Sample struct {
+	// Values has the finite observations by their number, and NaN for any other.
+	Values []float64
+	// Infinite is the sign of an infinite observation, or 0 if there is none.
+	Infinite int
+	// IsExact is set if the output does not depend on chance.
+	IsExact bool
+	// Whole is the value of a yes in an output of yes and no, and otherwise 0.
+	Whole float64
+}
+
+// Observed is what has been observed of one alternative.
+type Observed struct {
+	// Attempts counts the observations, including those without values.
+	Attempts  int
+	Objective Sample
+	// Limited has a sample for each of Goal.Limits.
+	Limited []Sample
+}
+
+// Status says what has become of an alternative.
+type Status string
+
+// The statuses, as the files of a sweep name them.
+const (
+	Undecided   Status = "undecided"
+	Chosen      Status = "chosen"
+	Beaten      Status = "beaten"
+	BreaksLimit Status = "breaks_limit"
+	NoValue     Status = "no_value"
+)
+
+// Verdict is the status of an alternative, with its reason.
+type Verdict struct {
+	Status Status
+	// By is the winner if Status is Beaten, and the index of the limit if it is BreaksLimit.
+	By int
+}
+
+// valuelessAttempts is how often an alternative is tried for a first value of each output.
+const valuelessAttempts = 30
+
+// Procedure is a choice in progress.
+type Procedure struct {
+	goal Goal
+	// risk is the probability with which each test may err.
+	risk     float64
+	verdicts []Verdict
+	// keeps says, by alternative and limit, that the limit is known to be kept.
+	keeps [][]bool
+	// hasObjective says, by alternative, that the objective has had a value.
+	hasObjective []bool
+	// loses[a][b] is set once a has lost its test against b.
+	loses [][]bool
+}
+
+// New begins a choice among at least two alternatives, which are numbered from 0.
+func New(goal Goal, alternatives int) *Procedure {
+	p := &Procedure{goal: goal, risk: (1 - goal.Confidence) / float64(alternatives-1+len(goal.Limits))}
+	p.hasObjective = make([]bool, alternatives)
+	for range alternatives {
+		p.verdicts = append(p.verdicts, Verdict{Status: Undecided})
+		p.keeps = append(p.keeps, make([]bool, len(goal.Limits)))
+		p.loses = append(p.loses, make([]bool, alternatives))
+	}
+	return p
+}
+
+// Verdict returns what is known of an alternative.
+func (p *Procedure) Verdict(alternative int) Verdict { return p.verdicts[alternative] }
+
+// Undecided returns the alternatives that may still be chosen.
+func (p *Procedure) Undecided() (list []int) {
+	for a, v := range p.verdicts {
+		if v.Status == Undecided {
+			list = append(list, a)
+		}
+	}
+	return list
+}
+
+// Open returns those of Undecided that need more observations. The others only wait for the limits
+// of a rival, and never open again. So all open alternatives have had equally many attempts.
+func (p *Procedure) Open() []int {
+	rivals := p.Undecided()
+	return slices.DeleteFunc(slices.Clone(rivals), func(a int) bool {
+		return p.qualifies(a) && !slices.ContainsFunc(rivals, func(b int) bool { return p.isOpen(a, b) })
+	})
+}
+
+// qualifies reports whether an alternative is known to keep all limits and to have an objective.
+func (p *Procedure) qualifies(a int) bool {
+	return p.hasObjective[a] && !slices.Contains(p.keeps[a], false)
+}
+
+func (p *Procedure) isOpen(a, b int) bool { return a != b && !p.loses[a][b] && !p.loses[b][a] }
+
+// Judge decides what it can. It reads the entries of the alternatives that are undecided.
+func (p *Procedure) Judge(observed []Observed) {
+	for _, a := range p.Undecided() {
+		p.verdicts[a] = p.judgeAlone(a, observed[a])
+	}
+	ranked := p.rank(observed)
+	for i, a := range ranked {
+		p.compare(a, ranked[:i], observed)
+	}
+	// The worst go first, so that an alternative can still drop others in the round that drops it.
+	for _, a := range slices.Backward(ranked) {
+		p.dropIfBeaten(a, ranked)
+	}
+	if left := p.Undecided(); len(left) == 1 && p.qualifies(left[0]) {
+		p.verdicts[left[0]].Status = Chosen
+	}
+}
+
+// judgeAlone tests the limits of an alternative, and that it has values.
+func (p *Procedure) judgeAlone(a int, o Observed) Verdict {
+	p.hasObjective[a] = hasValue(o.Objective)
+	isHopeless := func(s Sample) bool { return o.Attempts >= valuelessAttempts && !hasValue(s) }
+	for i, limit := range p.goal.Limits {
+		if p.keeps[a][i] {
+			continue
+		}
+		switch limit.test(o.Limited[i], p.risk) {
+		case below:
+			p.keeps[a][i] = true
+		case above:
+			return Verdict{Status: BreaksLimit, By: i}
+		}
+	}
+	if o.Objective.Infinite != 0 || isHopeless(o.Objective) || slices.ContainsFunc(o.Limited, isHopeless) {
+		return Verdict{Status: NoValue}
+	}
+	return Verdict{Status: Undecided}
+}
+
+func hasValue(s Sample) bool {
+	return s.Infinite != 0 || slices.ContainsFunc(s.Values, func(x float64) bool { return !math.IsNaN(x) })
+}
+
+// rank returns the undecided alternatives, that with the best mean first.
+func (p *Procedure) rank(observed []Observed) []int {
+	ranked := p.Undecided()
+	losses := make([]float64, len(observed))
+	for _, a := range ranked {
+		losses[a] = math.Inf(1)
+		if w := newWalk(observed[a].Objective.Values, nil); w.n > 0 {
+			losses[a] = signOf(p.goal.Maximize) * w.mean
+		}
+	}
+	slices.SortStableFunc(ranked, func(a, b int) int { return cmp.Compare(losses[a], losses[b]) })
+	return ranked
+}
+
+// compare continues the open tests of an alternative against some rivals, until it loses to one
+// that keeps all limits.
+func (p *Procedure) compare(a int, rivals []int, observed []Observed) {
+	for _, b := range rivals {
+		if p.isOpen(a, b) {
+			switch p.goal.test(observed[b].Objective, observed[a].Objective, p.risk) {
+			case below:
+				p.loses[a][b] = true
+			case above:
+				p.loses[b][a] = true
+			}
+		}
+		if p.loses[a][b] && p.qualifies(b) {
+			return
+		}
+	}
+}
+
+// dropIfBeaten drops an alternative that has lost to one which keeps all limits and is still there.
+func (p *Procedure) dropIfBeaten(a int, ranked []int) {
+	for _, b := range ranked {
+		if p.loses[a][b] && p.qualifies(b) && p.verdicts[b].Status == Undecided {
+			p.verdicts[a] = Verdict{Status: Beaten, By: b}
+			return
+		}
+	}
+}
+
+// Next returns how many observations the open alternatives should have after the next round, if
+// they have n now. Rounds that grow are few, and waste a bounded share of the observations.
+func Next(n int) int { return n + max(n/4, 2) }
