@@ -76,11 +76,6 @@ type choiceWriter struct {
 
 func (w *writer) newChoiceWriter(dir string) (_ *choiceWriter, err error) {
 	c := &choiceWriter{writer: w, result: w.newChoice()}
-	if w.excerpt != nil {
-		for _, index := range c.result.closest() {
-			w.excerpt.keep(w.summary, c.result.Alternatives[index].Point)
-		}
-	}
 	c.table, err = w.newTable(dir, choiceFile, columnsLike("", "status"), columnsLike(0, "runs", "beaten_by"), columnsLike("", "limit"))
 	return c, err
 }

@@ -3,6 +3,7 @@ package sweep
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -21,26 +22,39 @@ const (
 // mostClosest is how many of many alternatives the table of a choice lists.
 const mostClosest = 10
 
-// closest returns the indexes of the alternatives to list. The one that was chosen or those that may
-// be come first, followed by those that took the most runs to rule out.
-func (c *Choice) closest() (listed []int) {
-	isOut := func(a Alternative) int {
+// closestRows returns the indexes of the points to list. The one that was chosen or those that may be
+// come first, followed by those whose means are nearest to the first one's.
+func (b *decisionBuilder) closestRows() []int {
+	c := b.Choice
+	var contenders, others []int
+	for i, a := range c.Alternatives {
 		if a.is(selection.Chosen) || a.is(selection.Undecided) {
-			return 0
+			contenders = append(contenders, i)
+		} else {
+			others = append(others, i)
 		}
-		return 1
 	}
-	for i := range c.Alternatives {
-		listed = append(listed, i)
+	loss := func(index int) float64 {
+		if c.Maximize {
+			return -b.mean(c.Output, index)
+		}
+		return b.mean(c.Output, index)
 	}
-	slices.SortStableFunc(listed, func(i, j int) int {
-		a, b := c.Alternatives[i], c.Alternatives[j]
-		return cmp.Or(isOut(a)-isOut(b), b.Runs-a.Runs)
-	})
+	sortBy(contenders, loss)
+	sortBy(others, loss)
+	if len(contenders) > 0 {
+		sortBy(others, func(index int) float64 { return math.Abs(loss(index) - loss(contenders[0])) })
+	}
+	listed := slices.Concat(contenders, others)
 	if len(listed) <= mostRows {
 		return listed
 	}
-	return listed[:min(max(mostClosest, c.Undecided), mostRows)]
+	return listed[:min(max(mostClosest, len(contenders)), mostRows)]
+}
+
+// sortBy puts the lowest key first, and keys that are NaN last.
+func sortBy(indexes []int, key func(int) float64) {
+	slices.SortStableFunc(indexes, func(i, j int) int { return cmp.Compare(-key(j), -key(i)) })
 }
 
 // markChoice says in a row what has become of the alternative at an index, and after how many runs.
@@ -86,8 +100,8 @@ func (b *decisionBuilder) aboutChoice() string {
 }
 
 func (b *decisionBuilder) aboutClosest() string {
-	return fmt.Sprintf("These are %d of %s alternatives: those that stayed longest. All are in %s.",
-		len(b.listed), summary.Group(uint64(len(b.Points))), choiceFile)
+	return fmt.Sprintf("These are %d of %s alternatives: those nearest to the first in %s. All are in %s.",
+		len(b.listed), summary.Group(uint64(len(b.Points))), b.title(b.Choice.Output), choiceFile)
 }
 
 // concludeChoice returns the conclusion of a sweep with a choice.
@@ -110,8 +124,9 @@ func (s *display) concludeChoice() string {
 	case s.Partial:
 		claim = "More runs are needed for a choice, since the sweep has ended early"
 	case choice.Undecided > 0:
+		longest := slices.MaxFunc(choice.Alternatives, func(a, b Alternative) int { return a.Runs - b.Runs })
 		claim = fmt.Sprintf("More runs are needed to find the %s%s: %s undecided after %s", goal, c.amongThose(),
-			areCounted(choice.Undecided), wording.Counted(choice.Alternatives[c.listed[0]].Runs, "run"))
+			areCounted(choice.Undecided), wording.Counted(longest.Runs, "run"))
 	case choice.count(selection.BreaksLimit) > 0:
 		claim = "No alternative" + c.withValue() + " keeps " + c.limits()
 	default:

@@ -188,7 +188,7 @@ func (b *decisionBuilder) isWhole() bool { return len(b.listed) == len(b.Points)
 // chooseRows returns the indexes of the points to list: all of a few, in the user's order.
 func (b *decisionBuilder) chooseRows() (listed []int) {
 	if b.Choice != nil {
-		return b.Choice.closest()
+		return b.closestRows()
 	}
 	if b.Fit != nil {
 		if best, found := b.indexOf(b.Fit.Point); found {

@@ -155,7 +155,7 @@ func (d *Drive) newWriter() *writer {
 		}
 	}
 	w.summary.advised = w.findAnswers()
-	if d.Brief {
+	if d.Brief && s.Choose == nil { // The points of a choice are few enough, and any may be listed.
 		w.excerpt = newExcerpt(w.summary, s.Baseline)
 	}
 	return w
