@@ -23,57 +23,65 @@ type numberFormat struct {
 	hasExponent bool
 }
 
-// formatOf returns the format for the estimates of a column. The widest interval shows two digits of
-// its reach, the narrowest at least one, and a value without an interval those of report.Rounded.
+// formatOf returns the format for the estimates of a column.
 func formatOf(column []Estimate) numberFormat {
-	var fixed, scientific precision
+	var fixed, scientific []precision
 	largest := 0.0
 	for _, e := range column {
 		if !finite(float64(e.Mean)) {
 			continue
 		}
 		size := math.Abs(float64(e.Mean))
-		decimals := exactDecimals(size)
 		if e.hasInterval() {
 			size = float64(max(-e.Interval[0], e.Interval[1]))
-			decimals = 1 - magnitude(float64(e.Interval[1]/2-e.Interval[0]/2))
 		}
 		largest = max(largest, size)
-		fixed.add(decimals, e.hasInterval())
-		if mean := math.Abs(float64(e.Mean)); mean > 0 && -magnitude(mean) == decimals+1 {
-			fixed.add(decimals+1, false) // A long tail would otherwise round the mean to 0.
-		}
-		scientific.add(decimals+magnitude(size), e.hasInterval())
+		p, shift := precisionOf(e), magnitude(size)
+		fixed = append(fixed, p)
+		scientific = append(scientific, precision{p.needed + shift, p.wanted + shift, p.isExact})
 	}
 	isTiny := largest > 0 && largest < 1e-4
-	if isTiny || largest >= 1e15 || fixed.decimals() > mostDecimals {
-		return numberFormat{decimals: min(max(scientific.decimals(), 1), mostDigits), hasExponent: true}
+	if isTiny || largest >= 1e15 || sharedDecimals(fixed) > mostDecimals {
+		return numberFormat{decimals: min(max(sharedDecimals(scientific), 1), mostDigits), hasExponent: true}
 	}
-	return numberFormat{decimals: fixed.decimals()}
+	return numberFormat{decimals: sharedDecimals(fixed)}
 }
 
-// precision collects the decimals that the estimates of a column ask for.
+// precision has the decimals that an estimate cannot do without, and those that it would have alone.
 type precision struct {
-	// needed is the most decimals that an estimate cannot do without.
-	needed int
-	// widest is the fewest decimals that an interval asks for, if hasInterval is set.
-	widest      int
-	hasInterval bool
+	needed, wanted int
+	// isExact is set if the estimate has no interval. It then wants nothing.
+	isExact bool
 }
 
-func (p *precision) add(decimals int, isOfInterval bool) {
-	if !isOfInterval {
-		p.needed = max(p.needed, decimals)
-		return
+// precisionOf wants two digits of an interval's reach, and needs three units of the last digit.
+func precisionOf(e Estimate) precision {
+	size := math.Abs(float64(e.Mean))
+	if !e.hasInterval() {
+		return precision{needed: exactDecimals(size), isExact: true}
 	}
-	p.needed = max(p.needed, decimals-1)
-	if !p.hasInterval || decimals < p.widest {
-		p.widest = decimals
+	reach := float64(e.Interval[1]-e.Interval[0]) / 2
+	p := precision{needed: -magnitude(reach / 3), wanted: 1 - magnitude(reach)}
+	if size > 0 && -magnitude(size) == p.wanted+1 {
+		p.needed = p.wanted + 1 // A long tail would otherwise round the mean to 0.
 	}
-	p.hasInterval = true
+	return p
 }
 
-func (p precision) decimals() int { return max(p.needed, p.widest) }
+// sharedDecimals returns what all estimates need, or more if all intervals want more.
+func sharedDecimals(all []precision) int {
+	needed, wanted := 0, math.MaxInt
+	for _, p := range all {
+		needed = max(needed, p.needed)
+		if !p.isExact {
+			wanted = min(wanted, p.wanted)
+		}
+	}
+	if wanted == math.MaxInt {
+		return needed
+	}
+	return max(needed, wanted)
+}
 
 // magnitude returns the power of ten of a number's first digit, and 0 for 0.
 func magnitude(size float64) int {
@@ -95,7 +103,7 @@ func exactDecimals(size float64) int {
 // hasInterval reports whether the interval is finite, and wider than rounding would make it.
 func (e Estimate) hasInterval() bool {
 	_, low, _ := e.texts()
-	return low != "" && finite(float64(e.Interval[0])) && finite(float64(e.Interval[1]))
+	return low != "" && finite(float64(e.Interval[1]-e.Interval[0]))
 }
 
 func (f numberFormat) text(x Number) string {

@@ -160,10 +160,23 @@ def test_a_sweep_shows_its_table_of_decision():
     vary = {"traffic": [0.2, 0.8]}
     settings = {"sweep.baseline": 0, "titles.wait_s.better": "lower"}
     result = simnode.sweep("queue-mm1", vary, replications=5, end="30 min", set=settings)
-    table = before_fold(result._repr_html_()).partition("<th>Alternative</th>")[2]
+    above, _, table = before_fold(result._repr_html_()).partition("<th>Alternative</th>")
+    assert result.conclusion.startswith("“traffic = 0.2” is the best in ")
+    assert f"<b>{result.conclusion}</b>" in above
     assert "<br>lower is better</th>" in table
     assert re.search(r"<td>traffic = 0.2<br>\(baseline\)</td><td>[\d.]+ best<br>", table)
     assert re.search("<td>traffic = 0.8</td><td>([^<]*<br>){3}higher</td>", table)
+
+
+def test_a_cost_that_follows_from_params_is_exact():
+    results = {"cost": "params.n * 1200", "never": "1 if end < 0 s else 0"}
+    scenario = SHOP | {"params": {"n": 1}, "results": results, "streams": "stable"}
+    settings = {"titles.cost.better": "lower"}
+    result = simnode.sweep(scenario, {"n": [1, 2]}, replications=2, workers=1, set=settings)
+    outputs = result.summary["points"][0]["outputs"]
+    assert "nonzero_share_high" in outputs["never"]
+    assert "nonzero_share_high" not in outputs["cost"]
+    assert "<td>1,200 best</td>" in result._repr_html_()
 
 
 def test_a_warning_stands_once_and_at_its_row():
