@@ -240,7 +240,7 @@ def test_the_example_finds_the_staffing_that_erlangs_formula_gives():
     assert printed("answer") == f"The cheapest staffing: {best}\n"
     run, answer = (outputs[cell][-1].data["text/html"] for cell in ("one-run", "answer"))
     assert list(answers(run)) == ["Calls answered late", "Wages", "Mean wait"]
-    assert answers(answer)["Wages"] == f"{wages} euros an hour (up to 11.4 % of runs may differ)"
+    assert answers(answer)["Wages"] == f"{wages} euros an hour"
     estimate = re.fullmatch(r"(\S+) % \[(\S+), (\S+)\]", answers(answer)["Calls answered late"])
     mean, low, high = map(float, estimate.groups())
     assert low < mean < high < 20
