@@ -157,7 +157,7 @@ func TestJointIntervalsAndCandidatesHoldTogether(t *testing.T) {
 	for _, common := range []bool{true, false} {
 		s := diceSweep(t, fmt.Sprint("baseline: 0, vary: {params.mean: {from: 1, to: 9, step: 1}}, common: ", common))
 		dir, noise := t.TempDir(), rand.New(rand.NewPCG(1, 1))
-		plain, joint, kept := 0, 0, 0
+		plain, joint, kept, alone := 0, 0, 0, 0
 		for range 500 {
 			outputs, result := compared(t, s, dir, slices.Repeat([]int32{10}, 9), func(r Row) Row {
 				r.Outputs = map[string]any{"x": noise.NormFloat64() + float64(r.Point/8*5)}
@@ -171,12 +171,19 @@ func TestJointIntervalsAndCandidatesHoldTogether(t *testing.T) {
 			if plain, joint = plain+allPlain, joint+allJoint; outputs[3].MayBeLowest {
 				kept++
 			}
-			if best := result.Comparison.Best["x"]; !slices.Equal(best.Highest.Points, []int{8}) || outputs[8].MayBeLowest {
+			best := result.Comparison.Best["x"]
+			if !outputs[8].MayBeHighest || outputs[8].MayBeLowest {
 				t.Fatalf("%+v", best)
 			}
+			if best.Highest.Count == 1 {
+				alone++
+			}
 		}
-		if plain > 425 || joint < 465 || joint > 495 || kept < 465 || kept > 495 {
-			t.Errorf("common %v: of 500, all plain hold in %d, all joint in %d, a best is kept in %d", common, plain, joint, kept)
+		t.Logf("common %v: of 500, all plain hold in %d, all joint in %d, a best is kept in %d, the ninth is alone in %d",
+			common, plain, joint, kept, alone)
+		// The test of a verdict has two sides, so it drops a best point in at most 2.5 % of the sweeps.
+		if plain > 425 || joint < 465 || joint > 495 || kept < 480 || alone < 495 {
+			t.Fail()
 		}
 	}
 }

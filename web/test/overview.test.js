@@ -231,33 +231,28 @@ test("a finished sweep shows the table of its report", limit, async (t) => {
   assert.deepEqual(view.errors, []);
 });
 
-for (const count of [6, 12]) {
-  test(`the table of a sweep with ${count} answers cuts off no column`, limit, async (t) => {
-    const cluster = await startCluster(t, { a: "both" });
-    const results = Array.from(
-      { length: count },
-      (_, i) => `  yearly_cost_of_waiting_${i}: shop.till.wait.sum / 1 s * 40`,
-    );
-    const sweep = "sweep: {vary: {params.tills: [2, 3]}, replications: 4, baseline: 0}";
-    const scenario = [`${shop.split("results:")[0]}results:`, ...results, sweep].join("\n");
+test("sweeps show all their columns, and shares in percent while they run", limit, async (t) => {
+  const cluster = await startCluster(t, { a: "both" });
+  const model = shop.split("results:")[0].replace("tills: 1", "tills: 2");
+  const submitWith = (results, sweep, ...flags) => {
+    const scenario = `${model}results: {${results.join(", ")}}\nsweep: {${sweep}}\n`;
     writeFileSync(join(cluster.dir, "shop.yaml"), scenario);
-    await cluster.client("a")("submit", "shop.yaml", "--watch", "--out=out");
-    const view = await open(t, `${cluster.url("a")}&overview=job-1`);
+    return cluster.client("a")("submit", "shop.yaml", ...flags);
+  };
+  for (const [i, count] of [6, 12].entries()) {
+    const cost = (_, n) => `yearly_cost_of_waiting_${n}: shop.till.wait.sum / 1 s * 40`;
+    const sweep = "vary: {params.tills: [2, 3]}, replications: 4, baseline: 0";
+    await submitWith(Array.from({ length: count }, cost), sweep, "--watch", `--out=out${i}`);
+    const view = await open(t, `${cluster.url("a")}&overview=job-${i + 1}`);
     await row(view, "Results", "tills = 3").waitFor();
     await photograph(view.page, `overview-answers-${count}`, "body");
     const table = view.page.locator(".decision .scrolling");
     assert.equal(await table.locator("tbody:first-of-type td[data-answer]").count(), count);
     assert.ok(await table.evaluate((pane) => pane.scrollWidth <= pane.clientWidth));
-  });
-}
+  }
 
-test("a running sweep shows a share in percent, as its report will", limit, async (t) => {
-  const cluster = await startCluster(t, { a: "both" });
-  const rest = "results: {calm: shop.till.wait.mean < 4 min}\nsweep: {replications: 1000000}\n";
-  const scenario = shop.split("results:")[0].replace("tills: 1", "tills: 2") + rest;
-  writeFileSync(join(cluster.dir, "shop.yaml"), scenario);
-  await cluster.client("a")("submit", "shop.yaml");
-  const view = await open(t, `${cluster.url("a")}&overview=job-1`);
+  await submitWith(["calm: shop.till.wait.mean < 4 min"], "replications: 1000000");
+  const view = await open(t, `${cluster.url("a")}&overview=job-3`);
   await row(view, "Estimates", /calm.*\d\d(\.\d+)? % \[/i).waitFor();
 });
 
