@@ -239,7 +239,7 @@ test("sweeps show all their columns, and shares in percent while they run", limi
     writeFileSync(join(cluster.dir, "shop.yaml"), scenario);
     return cluster.client("a")("submit", "shop.yaml", ...flags);
   };
-  for (const [i, count] of [6, 12].entries()) {
+  for (const [i, count] of [4, 12].entries()) {
     const cost = (_, n) => `yearly_cost_of_waiting_${n}: shop.till.wait.sum / 1 s * 40`;
     const sweep = "vary: {params.tills: [2, 3]}, replications: 4, baseline: 0";
     await submitWith(Array.from({ length: count }, cost), sweep, "--watch", `--out=out${i}`);
@@ -248,7 +248,10 @@ test("sweeps show all their columns, and shares in percent while they run", limi
     await photograph(view.page, `overview-answers-${count}`, "body");
     const table = view.page.locator(".decision .scrolling");
     assert.equal(await table.locator("tbody:first-of-type td[data-answer]").count(), count);
-    assert.ok(await table.evaluate((pane) => pane.scrollWidth <= pane.clientWidth));
+    // The width of the list of nodes depends on the machine.
+    for (const each of [table, view.page.locator('[aria-label="Jobs"] .scrolling')]) {
+      assert.ok(await each.evaluate((pane) => pane.scrollWidth <= pane.clientWidth));
+    }
   }
 
   await submitWith(["calm: shop.till.wait.mean < 4 min"], "replications: 1000000");

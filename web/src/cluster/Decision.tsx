@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import type { Decision, DecisionCell, DecisionRow } from "./answers";
 
 /** mostSideBySide is how many answers the pane has room for. More stand in rows below each name. */
-const mostSideBySide = 6;
+const mostSideBySide = 4;
 
 function headingOf({ title, unit }: Decision["columns"][number]): string {
   return unit ? `${title} (${unit})` : title;
