@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/bits"
 
+	"github.com/simnode/simnode/internal/program/schema"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -52,9 +53,9 @@ func mum(a, b uint64) uint64 {
 func (r *region) entityDigest(e *entity) uint64 {
 	store, undigested := r.kinds[e.kind].store, r.kinds[e.kind].undigested
 	h, ok := store.DigestShort(e.digest^uint64(e.kind), &e.rng, e.state)
-	if !ok || undigested > 0 {
+	if !ok || undigested != (schema.Undigested{}) {
 		buf := store.Append(e.rng.AppendState(r.world.scratch(r.id)), e.state)
-		h = sim.DigestBytes(e.digest^uint64(e.kind), buf[:len(buf)-undigested])
+		h = sim.DigestBytes(e.digest^uint64(e.kind), undigested.Trim(buf))
 		r.world.keepScratch(r.id, buf)
 	}
 	return sim.Finish(sim.Digest(h, e.seq, 1), e.id)

@@ -9,6 +9,7 @@ import (
 	"github.com/simnode/simnode/internal/base/exactsum"
 	"github.com/simnode/simnode/internal/base/profile"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/usage"
 )
 
 // Fork handlers run within the restore, and change only their own entity and its events. So they are
@@ -24,21 +25,27 @@ func (w *world) fork(at sim.Time) error {
 		r.ents.each(func(_ uint32, e *entity) { e.rng = w.prog.Stream(e.id) })
 	}
 	hooks := &w.prog.Fork
-	handlers := slices.Concat(hooks.Handlers, hooks.Adapters)
+	handlers := slices.Concat(hooks.Adapters, hooks.Handlers)
 	if len(handlers) == 0 || at == 0 {
 		return nil
 	}
 	var first *Failure
+	var isRefusal bool
 	for _, r := range w.rs {
 		var worker sync.WaitGroup // a handler may exit its goroutine
-		worker.Go(func() { r.runForkHandlers(handlers, at) })
+		engine := &forkEngine{region: r}
+		worker.Go(func() { r.runForkHandlers(engine, handlers, at) })
 		worker.Wait()
 		if r.failure != nil && (first == nil || r.failure.before(first)) {
 			first = r.failure
+			isRefusal = engine.hasRefused
 		}
 	}
 	if first == nil {
 		return nil
+	}
+	if isRefusal {
+		return usage.Errorf("cannot fork at %v: %s", at, first.Reason)
 	}
 	first.Event, first.Source = "fork", 0
 	first.Reason += forkRule
@@ -46,7 +53,7 @@ func (w *world) fork(at sim.Time) error {
 }
 
 // runForkHandlers goes through the entities by ID, so that every layout reports the same failure.
-func (r *region) runForkHandlers(handlers []sim.ForkHandler, at sim.Time) {
+func (r *region) runForkHandlers(engine *forkEngine, handlers []sim.ForkHandler, at sim.Time) {
 	defer r.recoverFailure()
 	byKind := make([][]sim.ForkHandler, len(r.kinds))
 	for _, h := range handlers {
@@ -61,7 +68,6 @@ func (r *region) runForkHandlers(handlers []sim.ForkHandler, at sim.Time) {
 	slices.SortFunc(slots, func(a, b uint32) int {
 		return cmp.Compare(r.ents.at(a).id, r.ents.at(b).id)
 	})
-	engine := &forkEngine{region: r}
 	context := sim.NewContext(engine)
 	context.Bind(r.world.prog)
 	restoredAt := r.now
@@ -91,7 +97,8 @@ type forkEngine struct {
 	pending []sim.Message
 	starts  []uint32
 	// own holds those of the current entity, and the events that it has scheduled since.
-	own []sim.Message
+	own        []sim.Message
+	hasRefused bool
 }
 
 // beginEntity fills own for the current entity.
@@ -134,6 +141,21 @@ func (f *forkEngine) Scheduled() []sim.Message {
 		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Key, b.Key), cmp.Compare(a.Seq, b.Seq))
 	})
 	return f.own
+}
+
+// StateOf serves sim.StateInFork. The regions run their handlers one after another.
+func (f *forkEngine) StateOf(kind uint16, id sim.EntityID) unsafe.Pointer {
+	r, slot := f.region.world.locate(id)
+	if r == nil || r.ents.at(slot).kind != kind {
+		return nil
+	}
+	return r.kinds[kind].store.At(r.ents.at(slot).state)
+}
+
+// Refuse serves sim.Context.RefuseFork.
+func (f *forkEngine) Refuse(reason string) {
+	f.hasRefused = true
+	panic(&sim.Breach{Reason: reason})
 }
 
 func (f *forkEngine) Schedule(d sim.Duration, event uint16, p sim.Priority, b sim.Body) sim.Ref {

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"math"
 
+	"github.com/simnode/simnode/internal/program/schema"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
@@ -125,9 +126,9 @@ func (r *region) fillPublished(s *saved) {
 }
 
 // digestSaved returns an entity's contribution to the run's digest. encoded is its random stream
-// followed by its state, whose last undigested bytes do not count.
-func digestSaved(e *entity, encoded []byte, undigested int) uint64 {
-	h := sim.DigestBytes(e.digest^uint64(e.kind), encoded[:max(len(encoded)-undigested, 0)])
+// followed by its state, whose undigested end does not count.
+func digestSaved(e *entity, encoded []byte, undigested schema.Undigested) uint64 {
+	h := sim.DigestBytes(e.digest^uint64(e.kind), undigested.Trim(encoded))
 	return sim.Finish(sim.Digest(h, e.seq, 1), e.id)
 }
 

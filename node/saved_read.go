@@ -50,7 +50,7 @@ type SavedRegion struct{ Entities, Events, Digest uint64 }
 func ReadSaved(ctx context.Context, p *sim.Program, at sim.Time, chunks RegionChunks, entity func(*SavedEntity) error, event func(*SavedEvent) error) (SavedRegion, error) {
 	s := &savedReader{prog: p, at: at, onEntity: entity, onEvent: event}
 	for _, state := range p.Declared().States {
-		s.undigested = append(s.undigested, schema.UndigestedBytes(state))
+		s.undigested = append(s.undigested, schema.UndigestedOf(state))
 	}
 	if p.Space.Kind != sim.NoSpace {
 		space, err := spatial.New(p.Space)
@@ -86,12 +86,12 @@ type savedReader struct {
 	sum      SavedRegion
 	// buf is a scratch buffer for the bytes that an entity's digest covers.
 	buf []byte
-	// undigested holds schema.UndigestedBytes for each kind of the program that wrote the region.
-	undigested []int
+	// undigested holds schema.UndigestedOf for each kind of the program that wrote the region.
+	undigested []schema.Undigested
 }
 
 func (r *savedReader) edited(m *schema.Mapping, _ bool) error {
-	r.undigested = m.StoredUndigestedBytes()
+	r.undigested = m.StoredUndigested()
 	return nil
 }
 

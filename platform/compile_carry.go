@@ -255,7 +255,7 @@ func (s *scope) spawning(
 		v.overwritten = v.overwritten || (cargo.lives && c.Name == "launch")
 		memory := c.Reserve(v.Type.Words())
 		size := goType(v.Type).Size()
-		compute := script.Field{Type: v.Type}.Store(memory, c.Arg(name, v.Type))
+		compute := script.Field{Type: v.Type, Cell: v.Cell}.Store(memory, c.Arg(name, v.Type))
 		stores = append(stores, func(f *script.Frame, child *core) {
 			compute(f)
 			script.Copy(unsafe.Add(unsafe.Pointer(child), v.Offset), memory(f), size)

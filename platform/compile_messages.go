@@ -51,6 +51,7 @@ func (mt *messageTypes) read() {
 					"a message can contain at most %d values, and a position counts as 3", messageWords)
 			} else if ValidName(f.Key, f.Value.Key()) {
 				l.Add(f.Key, t)
+				l.Fields[len(l.Fields)-1].Cell = script.NewCell(t)
 			}
 		}
 		l.Size = unsafe.Sizeof(Message{})

@@ -93,7 +93,7 @@ func (pr *process) compileWait(t *template, call *script.Wait) *processWait {
 		if call.Args() == 1 {
 			c = pr.compileLoneCause(t, w)
 		} else {
-			c = t.compileCause(call, i)
+			c = pr.compileCause(t, call, i)
 		}
 		pr.isCompilingWait = false
 		switch {
@@ -105,7 +105,7 @@ func (pr *process) compileWait(t *template, call *script.Wait) *processWait {
 			call.ArgAt(i).Report("write min(a, b)", "a wait takes at most one duration")
 		case c.duration != nil:
 			w.timed = i
-			w.length = t.addSingleWait(c.duration, func(p *Platform, to Retime) { pr.moveTimer(p, w, to) })
+			w.length = c.wait.movesBy(func(p *Platform, to Retime) { pr.moveTimer(p, w, to) })
 		}
 		w.causes = append(w.causes, c)
 	}
@@ -146,7 +146,7 @@ func (w *processWait) offerRecords() {
 }
 
 // compileCause compiles an argument of a wait. It returns the zero cause after a problem.
-func (t *template) compileCause(call *script.Wait, i int) cause {
+func (pr *process) compileCause(t *template, call *script.Wait, i int) cause {
 	c, at := t.compiler, call.ArgAt(i)
 	name, lastWord := call.Name(i)
 	if event := t.signalNamed(name); event != nil {
@@ -160,19 +160,25 @@ func (t *template) compileCause(call *script.Wait, i int) cause {
 		return cause{}
 	}
 	seen := len(t.sightings)
-	read := c.scripts.Read(func() *script.Expr { return call.Arg(i) })
+	var law *script.Law
+	read := c.scripts.Read(func() (e *script.Expr) {
+		e, law = call.Arg(i)
+		return e
+	})
 	switch e := read.Expr; e.Type.Kind {
 	case script.Bool:
 		return cause{condition: t.afterFirstLook(read, t.sightings[seen:]), reads: read.Names}
 	case script.Number:
 		notNegative, _ := c.common.limitOf(`min:"0 s"`, e.Type)
-		return cause{duration: notNegative.enforce(notNegative.postponed(e, at), func(f *script.Frame, problem string) {
+		duration := notNegative.enforce(notNegative.postponed(e, at), func(f *script.Frame, problem string) {
 			if f == nil { // before the run
 				at.Report("limit it, as in max(..., 0 s)", "the duration of the wait: %s", problem)
 				return
 			}
 			at.Fail(f, "the duration of the wait: %s", problem)
-		})}
+		})
+		w := t.newWait(fmt.Sprint(pr.name, ".wait-", call.Number))
+		return cause{duration: w.setLength(duration, law), wait: w}
 	case script.Action:
 		command, _ := e.Command.(*Member)
 		if end := command.awaitLastUse(call.Args() == 1); end != nil {

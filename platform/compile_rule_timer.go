@@ -23,8 +23,19 @@ func (r *rule) compileTimer(t *template) {
 	r.timer = defineEvent(t.compiler, r.name, sim.Planned, r.onTimer)
 }
 
+// leaveWaitsOut is for a timer that never runs.
+func (r *rule) leaveWaitsOut() {
+	for _, w := range []*wait{r.first, r.period} {
+		if w != nil {
+			w.laws = nil
+		}
+	}
+	r.first, r.period = nil, nil
+}
+
 func (r *rule) compileEvery(t *template, node scenario.Node) {
-	period := t.compileLength(node, func() *script.Expr { return t.duration(node, t.scope(), `above:"0 s"`) })
+	r.period = t.newWait(r.name + ".every").movesBy(r.movePeriod)
+	period := t.compileLength(node, func() *script.Expr { return t.duration(r.period, node, t.scope(), `above:"0 s"`) })
 	r.every = period.expr
 	if r.every.Exponential && r.every.Drifts() {
 		node.Warn(warning.Refused,
@@ -58,10 +69,13 @@ func (r *rule) compileAt(t *template, node scenario.Node) {
 	} else {
 		at, isTime = written.Time()
 	}
+	r.first = t.newWait(r.name + ".at").movesBy(r.moveFirst)
+	r.first.isPoint = true
 	if isTime && !c.source.isLength(node) {
-		r.at = script.Constant(secondsType(), at.Seconds())
+		r.at = r.first.setLength(script.Constant(secondsType(), at.Seconds()), nil)
 	} else {
-		r.at = t.duration(node, t.scope(), `min:"0 s"`)
+		r.at = t.duration(r.first, node, t.scope(), `min:"0 s"`)
+		r.first.needsRecord = r.every != nil && !r.atIsLikeEvery()
 		t.refuseTimesOfDay(node, text)
 	}
 	if end := c.builder.PeekEnd(); r.at.Const && sim.Time(sim.FromSeconds(r.at.Number(nil))) >= end {
@@ -113,11 +127,13 @@ func (t *template) refuseTimesOfDay(node scenario.Node, formula string) {
 }
 
 // compileDelay compiles the key after.
-func (r *rule) compileDelay(t *template, node scenario.Node, in *scope) *script.Expr {
-	delay := t.compileLength(node, func() *script.Expr { return t.duration(node, in, `min:"0 s"`) })
+func (r *rule) compileDelay(t *template, name string, node scenario.Node, in *scope) *wait {
+	w := t.newWait(name + ".after")
+	w.isMany = true
+	delay := t.compileLength(node, func() *script.Expr { return t.duration(w, node, in, `min:"0 s"`) })
 	if cause := t.compiler.endlessAtTimes(delay); cause != "" && !slices.Contains(r.test.Names, cause) {
 		refuseEndless(delay, `to drop the action then, add "if: (`+node.Text()+`) < inf"; `+
 			"to put it off, use wait(...) in a process")
 	}
-	return delay.expr
+	return w
 }

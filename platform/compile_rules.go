@@ -87,8 +87,8 @@ func (r *rule) compile(t *template, misspelt bool) {
 		test := r.compileIf(in)
 		if t.compiler.compileTrigger(test, func() { r.compileTimer(t) }) {
 			r.at, r.every = nil, nil
+			r.leaveWaitsOut()
 		}
-		r.addTimerWaits(t)
 		r.fire = r.compileBody(t, in, test, r.name)
 	}
 }
@@ -166,13 +166,16 @@ func (r *rule) compileOn(t *template) {
 	}
 }
 
-func (t *template) duration(node scenario.Node, in *scope, limits reflect.StructTag) *script.Expr {
-	e := t.compiler.values.expression(node, in, script.Want{Type: secondsType()})
+// duration compiles the length of a wait.
+func (t *template) duration(w *wait, node scenario.Node, in *scope, limits reflect.StructTag) *script.Expr {
+	e, law := t.compiler.scripts.Law(func() *script.Expr {
+		return t.compiler.values.expression(node, in, script.Want{Type: secondsType()})
+	})
 	if !e.OK() {
-		return e
+		return w.setLength(e, nil)
 	}
 	l, _ := t.compiler.common.limitOf(limits, e.Type)
-	return t.compiler.common.limited(limits, node, l.postponed(e, t.compiler.scripts.Start(source(node))))
+	return w.setLength(t.compiler.common.limited(limits, node, l.postponed(e, t.compiler.scripts.Start(source(node)))), law)
 }
 
 // compileBody compiles what happens once the rule is triggered. test is the rule's "if" condition.
@@ -184,13 +187,13 @@ func (r *rule) compileBody(t *template, in *scope, test *script.Expr, name strin
 		r.once = c.values.flag(node)
 	}
 	c.scripts.Under(c.scripts.If(test, true), func() {
-		var delay *script.Expr
+		var delay *wait
 		body = c.scripts.Read(func() *script.Expr {
 			r.changes = c.scripts.Changes(func() {
 				additions = c.scripts.Additions(func() { act = r.compileAction(t, in) })
 			})
 			if node := r.node.Get("after"); node.Written() {
-				delay = r.compileDelay(t, node, in)
+				delay = r.compileDelay(t, name, node, in)
 			}
 			return nil
 		})
@@ -258,11 +261,11 @@ func (r *rule) compileAction(t *template, in *scope) func(*Platform) {
 
 // delayed returns an action that runs act later, with a copy of the record.
 func (r *rule) delayed(
-	t *template, name string, delay *script.Expr, it *script.Layout, act func(*Platform),
+	t *template, name string, w *wait, it *script.Layout, act func(*Platform),
 ) func(*Platform) {
 	type payload struct{ It []byte }
 	c := t.compiler
-	w := c.world
+	delay := w.length
 	size := uintptr(0)
 	padding := c.records.padding[it]
 	if it != nil {
@@ -279,10 +282,10 @@ func (r *rule) delayed(
 	}
 	if it != nil {
 		sim.DrawPayload(c.builder, due, func(kept *payload) []sim.Field {
-			return inspector{w}.recordFields(prefix, it.Fields, unsafe.Pointer(unsafe.SliceData(kept.It)))
+			return inspector{t.world}.recordFields(prefix, it.Fields, unsafe.Pointer(unsafe.SliceData(kept.It)))
 		})
 	}
-	r.delays = append(r.delays, t.addSingleWait(delay, moveAll(due)))
+	r.delays = append(r.delays, w.movesBy(moveAll(due)))
 	return func(p *Platform) {
 		switch d := sim.FromSeconds(delay.Number(&p.frame)); {
 		case d == 0:

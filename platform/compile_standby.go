@@ -118,7 +118,7 @@ func refuseEndless(length Number, help string) {
 // while, the wait begins again when the duration changes.
 func (pr *process) compileLoneCause(t *template, w *processWait) (only cause) {
 	length := t.compileLength(pr.node, func() *script.Expr {
-		only = t.compileCause(w.Wait, 0)
+		only = pr.compileCause(t, w.Wait, 0)
 		return cmp.Or(only.duration, script.Failed())
 	})
 	if length.inputs == nil || slices.Contains(length.inputs.names, "it") {

@@ -65,7 +65,7 @@ func (t *template) readVariables() {
 		in.withoutParts = true
 		list, value := t.firstValue(e, in)
 		v := &variable{
-			Field:   script.Field{Name: e.Key, Type: value.Type},
+			Field:   script.Field{Name: e.Key, Type: value.Type, Cell: script.NewCell(value.Type)},
 			list:    list,
 			bit:     1 << len(t.vars),
 			initial: value,

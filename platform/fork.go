@@ -1,52 +1,52 @@
 package platform
 
 import (
-	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
 
-// This file has what platforms do at a fork. What a fork may change is in fork_plan.go.
+// This file has what platforms do at a fork. What a fork may change is in fork_plan.go, and how
+// it draws waits anew in fork_wait.go.
 
-// wait is a value of the scenario that gives the time until an event.
-type wait struct {
-	length *script.Expr
-	move   func(p *Platform, to Retime)
-	// single is set by addSingleWait.
-	single bool
-}
-
-func (w *wait) draw(p *Platform) sim.Time {
-	return p.Now().Add(max(sim.FromSeconds(w.length.Number(&p.frame)), 1))
-}
-
-func (w *wait) redraw(p *Platform) {
-	w.move(p, func(sim.Time) sim.Time { return w.draw(p) })
-}
-
-// adapterFrom returns a function that changes the length of a pending wait from was.length to
+// adapterFrom returns a function that prepares a pending wait of the length was.length for
 // w.length. It returns nil if the change is impossible, or if either wait is nil.
 func (w *wait) adapterFrom(was *wait) func(*Platform) {
+	if w == nil || was == nil {
+		return nil
+	}
+	old := sim.Forever // which does not tell when the wait began
+	if was.length.Const {
+		old = sim.FromSeconds(was.length.Number(nil))
+	}
 	switch {
-	case w == nil || was == nil:
+	case w.isRandom() && (was.isRandom() || w.isMemoryless()):
+		return func(*Platform) {} // Every fork draws the wait anew.
+	case old == sim.Forever:
 		return nil
-	case w.length.Memoryless != nil && w.single:
-		return w.redraw
-	case w.length.Memoryless != nil:
-		return func(*Platform) {} // a second draw would spoil common random numbers
-	case !w.length.Const || !was.length.Const:
+	case w.isRandom():
+		return func(p *Platform) { w.recordFixed(p, old) }
+	case !w.length.Const:
 		return nil
 	}
-	old := sim.FromSeconds(was.length.Number(nil))
 	length := sim.FromSeconds(w.length.Number(nil))
-	if old == sim.Forever {
-		return nil // nothing tells when the wait began
-	}
 	return func(p *Platform) {
 		w.move(p, func(due sim.Time) sim.Time {
 			began := due - sim.Time(old)
 			return max(began.Add(length), p.Now())
 		})
 	}
+}
+
+// recordFixed records the waits in progress that had a fixed length, so that the fork draws them.
+func (w *wait) recordFixed(p *Platform, length sim.Duration) {
+	w.forget(p)
+	w.move(p, func(due sim.Time) sim.Time {
+		if w.isMany {
+			w.addNote(p, due, firstLaw, length, 0)
+		} else {
+			*w.record.Of(p) = waitRecord{Law: firstLaw, Length: length}
+		}
+		return max(due, p.Now())
+	})
 }
 
 // moveAll returns the function that moves all of a platform's pending events e.
@@ -68,15 +68,39 @@ func (r *rule) atIsLikeEvery() bool {
 // repeatsAt reports whether the timer that is pending at time now follows the key "every" rather
 // than the key "at".
 func (r *rule) repeatsAt(now sim.Time) bool {
-	if r.at == nil || r.atIsLikeEvery() {
-		return true
-	}
+	return r.at == nil || r.atIsLikeEvery() || r.atHasPassed(now)
+}
+
+func (r *rule) atHasPassed(now sim.Time) bool {
 	_, latest := r.at.Range()
 	return sim.Time(sim.FromSeconds(latest)) < now
 }
 
+// movePeriod moves the event of the key every. A record of the period shows that at has passed.
 func (r *rule) movePeriod(p *Platform, to Retime) {
-	if r.spent(p) || !r.repeatsAt(p.Now()) {
+	if r.repeatsAt(p.Now()) || r.period.lawOf(p) >= firstLaw {
+		r.moveTimer(p, to)
+	}
+}
+
+// moveFirst moves the event of the key at.
+func (r *rule) moveFirst(p *Platform, to Retime) {
+	w := r.first
+	switch {
+	case w.lawOf(p) >= firstLaw && sim.Time(w.record.Of(p).Length) < p.Now():
+	case w.isRecorded() && w.lawOf(p) == unknownLaw && r.atHasPassed(p.Now()):
+	default:
+		r.moveTimer(p, func(due sim.Time) sim.Time {
+			if due == sim.Never && !w.isRecorded() {
+				return due
+			}
+			return to(due)
+		})
+	}
+}
+
+func (r *rule) moveTimer(p *Platform, to Retime) {
+	if r.spent(p) {
 		return
 	}
 	due := sim.Never
@@ -92,15 +116,6 @@ func (r *rule) movePeriod(p *Platform, to Retime) {
 		r.periodicTimer.Stop(p)
 	}
 	r.fireAt(p, at)
-}
-
-// moveFirst moves the event of the key at.
-func (r *rule) moveFirst(p *Platform, to Retime) {
-	if r.periodicTimer == nil {
-		moveAll(r.timer)(p, to)
-	} else if due := r.periodicTimer.Due(p); due != sim.Never {
-		r.periodicTimer.Start(p, to(due).Sub(p.Now()))
-	}
 }
 
 func (t *template) runAtFork(c *sim.Context, state *core, steps ...func(*Platform)) {

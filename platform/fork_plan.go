@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -39,18 +39,9 @@ type forkValue struct {
 	// waits holds the waits whose length is this value, in the platforms of template.
 	waits    []*wait
 	template *template
-	// caveats name what a change does not reach, although it takes effect.
-	caveats []string
 	// course is empty unless the value is a process. A fork must not change it.
 	course string
 }
-
-const (
-	keepsWaits = "waits in progress end as originally scheduled"
-	keepsSpent = "the rule does not run again where it has already run once"
-	keepsPast  = "a process that is under way does not repeat the lines that it has passed"
-	keepsStart = "platforms that started before the fork keep the old value, except in waits that are redrawn"
-)
 
 // prepareHelp names the original run, since a fork cannot add a rule with a timer.
 const prepareHelp = "for a change that a rule can make, repeat the original run with a rule after the " +
@@ -61,8 +52,6 @@ type forkPlanner struct {
 	source    *sources
 	templates []*template
 	services  *template
-	// sharedDraws names the places that draw an exponential time which no fork draws anew.
-	sharedDraws []string
 }
 
 func (f *forkPlanner) Plan(original sim.ForkPlanner, at sim.Time) (plan sim.ForkPlan, _ error) {
@@ -72,12 +61,6 @@ func (f *forkPlanner) Plan(original sim.ForkPlanner, at sim.Time) (plan sim.Fork
 	after := now.forkValues(at)
 	addMissing(before, after)
 	addMissing(after, before)
-	if shared := was.sharedDraws; len(shared) > 0 && at > 0 {
-		plan.Warnings = append(plan.Warnings,
-			warning.Markf(warning.SharedDraws, "", "all forks share the exponential times that the run "+
-				"has drawn at %s, so they may vary too little: in the run that is forked, write "+
-				"exponential(FIXED MEAN) directly as the wait, or use a rule with rate there", wording.Some(shared)))
-	}
 	compared := newComparison(was.source, now.source)
 	for _, path := range slices.Sorted(maps.Keys(after)) {
 		causes := compared.causes(before[path].node, after[path].node)
@@ -96,6 +79,11 @@ func (f *forkPlanner) Plan(original sim.ForkPlanner, at sim.Time) (plan sim.Fork
 		if i < len(was.templates) && !t.hasStateOf(was.templates[i]) {
 			return plan, fmt.Errorf("after changing %s, the platforms of %s need different states from "+
 				"those in the checkpoint: keep the scenario unchanged, or sweep from the start",
+				strings.Join(plan.Changed, ", "), t.name)
+		}
+		if i < len(was.templates) && !t.drawsLike(was.templates[i]) {
+			return plan, fmt.Errorf("after changing %s, a random wait of %s is no longer random, so all forks would "+
+				"share those in progress: write a fixed time as uniform(TIME, TIME), or sweep from the start",
 				strings.Join(plan.Changed, ", "), t.name)
 		}
 		for _, watch := range t.watches {
@@ -138,10 +126,6 @@ func planChange(plan *sim.ForkPlan, name string, was, now forkValue) error {
 			retimed++
 		}
 	}
-	caveats := slices.Concat(was.caveats, now.caveats)
-	if retimed < len(was.waits) && was.effect == onNextUse {
-		caveats = append(caveats, keepsWaits)
-	}
 	effect := min(was.effect, now.effect)
 	isRefused := effect == noEffect || (effect == ifRetimed && retimed == 0)
 	switch {
@@ -152,15 +136,8 @@ func planChange(plan *sim.ForkPlan, name string, was, now forkValue) error {
 		return fmt.Errorf("a fork cannot change %s: the states in the checkpoint were computed from "+
 			"the old value: keep it, or sweep from the start; %s", name, prepareHelp)
 	case isRefused:
-		return fmt.Errorf("a fork cannot change %s: a wait in progress can only become exponential, or "+
+		return fmt.Errorf("a fork cannot change %s: a wait in progress can only become random, or "+
 			"change from one fixed and finite length to another: keep the value, or sweep from the start", name)
-	case effect == onSpawned:
-		caveats = append(caveats, keepsStart)
-	}
-	if len(caveats) > 0 {
-		plan.Warnings = append(plan.Warnings,
-			warning.Markf(warning.ForkInPart, name, "the change to %s applies only in part: %s", name,
-				strings.Join(distinct(caveats), "; ")))
 	}
 	return nil
 }
@@ -174,9 +151,23 @@ func (t *template) adapter(adapt func(*Platform)) sim.ForkHandler {
 // hasStateOf reports whether the states of another template have the same meaning in t.
 func (t *template) hasStateOf(other *template) bool {
 	sameName := func(a, b *Slot) bool { return a.name == b.name }
-	return t.stateType() == other.stateType() &&
+	sameField := func(a, b reflect.StructField) bool { return a.Name == b.Name && a.Type == b.Type }
+	return slices.EqualFunc(t.fields[:t.digestedFields], other.fields[:other.digestedFields], sameField) &&
 		slices.EqualFunc(t.slots, other.slots, sameName) &&
 		slices.EqualFunc(t.announced, other.announced, sameName)
+}
+
+// drawsLike reports whether each random length of another template is still random, if t has it.
+func (t *template) drawsLike(other *template) bool {
+	for _, was := range other.waits {
+		now := firstWith(t.waits, func(w *wait) bool { return w.id == was.id })
+		for i, l := range was.laws {
+			if now != nil && isRandom(l) && i < len(now.laws) && !isRandom(now.laws[i]) {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // forkValues returns the values of the scenario by path, for a fork at a time.
@@ -295,12 +286,12 @@ func (r *rule) forkValue(t *template, key scenario.Entry, at sim.Time) forkValue
 	v := forkValue{node: key.Value, template: t}
 	switch key.Key {
 	case "at":
-		if r.at != nil && r.at.Const && !r.repeatsAt(at) {
+		if r.at != nil && (r.at.Const || r.first.isRandom()) && !r.atHasPassed(at) {
 			v.effect = ifRetimed
-			v.waits = []*wait{{length: r.at, move: r.moveFirst}}
+			v.waits = []*wait{r.first}
 		}
 	case "every":
-		if r.repeatsAt(at) || r.at.Const {
+		if r.repeatsAt(at) || r.at.Const || r.period.isRandom() {
 			v.effect = ifRetimed
 			v.waits = []*wait{r.period}
 		}
@@ -311,12 +302,6 @@ func (r *rule) forkValue(t *template, key scenario.Entry, at sim.Time) forkValue
 		}
 	case "on", "when", "rate", "if", "do", "record", "columns", "tolerance":
 		v.effect = r.effectOfBody(t, at)
-		if r.once {
-			v.caveats = append(v.caveats, keepsSpent)
-		}
-		if r.passesKeptWait && key.Key == "do" {
-			v.caveats = append(v.caveats, keepsWaits)
-		}
 	}
 	return v
 }
@@ -341,10 +326,6 @@ func (pr *process) forkValue(t *template) forkValue {
 	if len(pr.waits) == 0 {
 		v.effect = t.effectAtStart()
 		return v
-	}
-	v.caveats = []string{keepsPast}
-	if pr.passesKeptWait {
-		v.caveats = append(v.caveats, keepsWaits)
 	}
 	for _, w := range pr.waits {
 		if w.length != nil {

@@ -297,5 +297,7 @@ func (pr *process) moveTimer(p *Platform, w *processWait, to Retime) {
 		pr.moveWork(p, to)
 	case isRunning:
 		Reschedule(p, pr.timerOf(w), &state.Timer, to(state.Timer.At))
+	case w.length.lawOf(p) >= firstLaw && !pr.isWithdrawing(p, w): // Its draw was infinite.
+		Reschedule(p, pr.timerOf(w), &state.Timer, to(sim.Never))
 	}
 }

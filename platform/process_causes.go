@@ -10,6 +10,8 @@ import (
 
 // cause is something that can end a wait. Only one of its first four fields is set.
 type cause struct {
+	// wait describes the duration for forks.
+	wait                         *wait
 	duration, condition, command *script.Expr
 	event                        *signal
 	// ending says how the command ends.

@@ -126,6 +126,10 @@ func (k *Work) Interrupt(p *Platform, restarts bool) {
 		Reschedule(p, pr.timer, &state.Timer, sim.Never)
 	}
 	if work.IsPaused && restarts {
+		if w.length.isRecorded() {
+			record := w.length.record.Of(p)
+			record.Least = max(record.Least, work.Whole-work.Left+1)
+		}
 		work.Left = work.Whole
 	}
 }
@@ -225,7 +229,12 @@ func (pr *process) moveWork(p *Platform, to Retime) {
 	if !work.IsPaused {
 		left = state.Timer.At.Sub(p.Now())
 	}
-	due := to(p.Now().Add(left))
+	var due sim.Time
+	if work.IsPaused {
+		due = p.Now().Add(to.Paused(p, left))
+	} else {
+		due = to(state.Timer.At)
+	}
 	work.Whole = sim.Duration(due.Add(work.Whole-left) - p.Now())
 	if work.IsPaused {
 		work.Left = due.Sub(p.Now())

@@ -52,8 +52,8 @@ type rule struct {
 	await func(*Platform)
 	// fire runs the rule once it is triggered.
 	fire func(*Platform)
-	// period is the wait of every, or nil.
-	period *wait
+	// first and period are the waits of at and every, or nil.
+	first, period *wait
 	// triggers holds the signals of on.
 	triggers []*signal
 	// delays holds the wait of after for each trigger.
@@ -61,8 +61,6 @@ type rule struct {
 	once   bool
 	// readsMotion is set if the rule reads the speed or the course of the record of its event.
 	readsMotion bool
-	// passesKeptWait is set if the rule gives a command the length of a wait that no fork draws anew.
-	passesKeptWait bool
 }
 
 // ruling is the state of the rules. Only a template with a when, a rate or a once has it.

@@ -291,7 +291,8 @@ func (s *Slot) install(user scenario.Node) bool {
 	case s.stage == declared && !s.broken:
 		s.stage = installing
 		before := s.compiler.doc.Problems()
-		s.compiler.scripts.Under(script.Unguarded, s.runInstall) // the user may be under a guard
+		scripts := &s.compiler.scripts
+		scripts.Apart(func() { scripts.Under(script.Unguarded, s.runInstall) }) // the user may be under a guard
 		s.incomplete = s.incomplete || s.compiler.doc.Problems() > before
 		s.stage = installed
 	}

@@ -28,53 +28,40 @@ func (s *Slot) Adjustable(settings ...string) {
 // Retime returns the time at which a wait ends in a fork, given its end in the original run.
 type Retime func(due sim.Time) sim.Time
 
-// Retimes declares that a setting is the length of a wait. A fork calls move to reschedule the end
-// of a wait in progress in two cases: the length is exponential and is therefore drawn again, or
-// the fork has changed one fixed length to another. The rules for a handler of OnFork also apply to
-// move.
-func (s *Slot) Retimes(setting string, length Number, move func(p *Platform, to Retime)) {
+// Paused is the Retime for a wait that stands still with some time left, and that would have ended
+// if none had been left.
+func (to Retime) Paused(p *Platform, left sim.Duration) sim.Duration {
+	tick := min(left, 1)
+	if left == sim.Forever {
+		tick = 0
+	}
+	due := to(p.Now().Add(left - tick))
+	if due == sim.Never {
+		return sim.Forever
+	}
+	return due.Sub(p.Now()) + tick
+}
+
+// Retimes declares that a setting is the length of a wait, which begins whenever the part reads the
+// setting. A fork calls move to reschedule the end of a wait in progress if the length is random, or
+// if the fork has changed it. The rules for a handler of OnFork also apply to move. Without Retimes,
+// a fork is refused while a time that was drawn for the setting is running.
+func (s *Slot) Retimes(setting string, length Varying, move func(p *Platform, to Retime)) {
 	s.mustBePart("Retimes")
 	s.mustHaveSetting(setting)
-	if length.expr == nil {
+	w := length.value().wait
+	if w == nil {
 		return
 	}
 	if s.waits == nil {
 		s.waits = map[string]*wait{}
 	}
-	s.waits[setting] = s.template.addWait(length.expr, move)
+	s.waits[setting] = w.movesBy(move)
 }
 
-// Redraws is for an argument of a command that is the length of a wait. If all uses of the command
-// draw the argument from one exponential distribution, Redraws returns its mean, and the part must
-// draw such waits anew in OnFork. Otherwise it returns 0. Call it in Slot.Later.
-func (s *Slot) Redraws(command *Member, argument string) sim.Duration {
-	mean := commonMean(command.uses, argument)
-	for _, use := range command.uses {
-		switch {
-		case mean > 0:
-			s.compiler.noteRedrawn(use.values[argument])
-		case use.rule != nil && use.Has(argument):
-			use.rule.passesKeptWait = true
-		}
-	}
-	return mean
-}
-
-// commonMean returns the mean of an argument that has one exponential distribution in all uses, or 0.
-func commonMean(uses []Use, argument string) (mean sim.Duration) {
-	for i, use := range uses {
-		length := use.values[argument]
-		if length == nil || length.Memoryless == nil {
-			return 0
-		}
-		own := sim.FromSeconds(length.Memoryless.Mean)
-		if own <= 0 || own == sim.Forever || (i > 0 && own != mean) {
-			return 0
-		}
-		mean = own
-	}
-	return mean
-}
+// Ended tells forks that the wait of a setting with Slot.Retimes is over. It is for a part whose
+// event can also stand for another wait.
+func (n Number) Ended(p *Platform) { n.wait.forget(p) }
 
 func (s *Slot) mustHaveSetting(name string) {
 	isNamed := func(f reflect.StructField) bool { return settingName(f) == name }

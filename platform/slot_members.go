@@ -35,6 +35,8 @@ type Member struct {
 	choices script.Choices
 	onUse   []func(Use)
 	uses    []Use
+	// waits holds the arguments of a command that are times, by name.
+	waits map[string]*wait
 	// makes is what Makes has set, or 0.
 	makes Template
 	// adds is set by Adds, and sets by Sets.
@@ -173,7 +175,8 @@ func Command[A any](s *Slot, name, doc string, run func(p *Platform, args A)) *M
 	}
 	m.compile = func(c *script.Call) *script.Expr {
 		s.template.mayPublish = true
-		args, _ := passed[A](s, m, c)
+		var args func(*script.Frame) *A
+		s.compiler.scripts.Apart(func() { args, _ = passed[A](s, m, c) })
 		call := script.NewAction(m.followed(func(f *script.Frame) { run(platformOf(f), *args(f)) }))
 		call.Command = m
 		call.Adds = m.adds
@@ -390,9 +393,15 @@ func (s *Slot) compileArguments(m *Member, c *script.Call, size uintptr) (
 	use.report = func(help, format string, args ...any) { c.Report(help, format, args...) }
 	use.boundHelp = func(_, example string) string { return "limit it, as in min(..., " + example + ")" }
 	for i, a := range m.args {
-		value := s.argument(c, a, &use, i == 0, m.choices)
+		value, law := s.argument(c, a, &use, i == 0, m)
 		if value == nil || !value.OK() {
 			continue
+		}
+		if m.takesTime(a) && c.Has(a.Name) {
+			w := m.waitOf(a.Name)
+			if value = w.recording(value, law); w.laws[len(w.laws)-1] == nil {
+				stores = append(stores, w.forgetUnlessMany)
+			}
 		}
 		use.values[a.Name] = value
 		stores = append(stores, a.Store(memory, value))
@@ -410,38 +419,6 @@ func (s *Slot) compileArguments(m *Member, c *script.Call, size uintptr) (
 	}
 	m.addUse(use)
 	return memory, stores, values
-}
-
-// argument compiles one argument. It returns nil for an optional one that is left out.
-func (s *Slot) argument(
-	c *script.Call, a argument, use *Use, first bool, choices script.Choices,
-) *script.Expr {
-	text, hasDefault := a.tag.Lookup("default")
-	if !first || choices.Texts == nil {
-		choices = script.Choices{Texts: words(a.tag.Get("enum"))}
-	}
-	switch {
-	case !c.Has(a.Name) && hasDefault:
-		return s.compiler.values.fixed(s.at.With(text), script.Want{Type: a.Type, Choices: choices})
-	case !c.Has(a.Name) && a.tag.Get("optional") == "yes":
-		return nil
-	case a.Type.Layout != nil && a.Type.Layout == s.layoutOf(reflect.TypeFor[Message]()):
-		value := c.Any(a.Name, a.Type)
-		use.Message = s.compiler.messages.ofType(value.Type)
-		if use.Message == nil && value.OK() {
-			return c.Report("create one by calling its name; declare it under messages",
-				"%s needs a message, not %v", c.Name, value.Type)
-		}
-		return value
-	}
-	value := c.ArgAmong(a.Name, a.Type, choices)
-	s.compiler.refs.argument(s, value)
-	if limit, bounded := s.limitOf(a.tag, a.Type); bounded && value.OK() {
-		return limit.enforce(limit.postponed(value, c.Place), func(f *script.Frame, problem string) {
-			c.Fail(f, "%s of %s: %s", a.Name, c.Name, problem)
-		})
-	}
-	return value
 }
 
 // words splits the value of a tag at its commas.

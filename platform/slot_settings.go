@@ -24,6 +24,8 @@ type Number struct {
 	node *scenario.Node
 	// inputs is nil if expr is nil or a constant.
 	inputs *settingInputs
+	// wait is nil unless the number is a time.
+	wait *wait
 	// low and high are the bounds of expr, which handlers ask for.
 	low, high float64
 }
@@ -243,7 +245,19 @@ func (s *Slot) readNumber(tag reflect.StructTag, node scenario.Node, to formula)
 	if choosesUnit {
 		want = script.Want{}
 	}
-	e, inputs := s.compileSetting(node, scope, want)
+	var e *script.Expr
+	var inputs *settingInputs
+	var law *script.Law
+	compile := func() *script.Expr {
+		e, inputs = s.compileSetting(node, scope, want)
+		return e
+	}
+	isTime := tag.Get("unit") == "s" && !s.part.service
+	if isTime {
+		_, law = s.compiler.scripts.Law(compile)
+	} else {
+		compile()
+	}
 	if choosesUnit && e.OK() && e.Type.Kind != script.Number {
 		node.Errorf("", "expected a number, not %v", e.Type)
 		return
@@ -257,11 +271,21 @@ func (s *Slot) readNumber(tag reflect.StructTag, node scenario.Node, to formula)
 		n.expr = s.limited(tag, node, e)
 		n.low, n.high = n.expr.Range()
 	}
+	if e.OK() && isTime {
+		n.wait = s.template.newWait(s.name + "." + s.nameOfSetting(node))
+		n.expr = n.wait.setLength(n.expr, law)
+	}
 	if e.OK() && !e.Const {
 		n.inputs = inputs
 		value := *n
 		s.compiler.deferred.last = append(s.compiler.deferred.last, func() { s.refuseMissedChange(value) })
 	}
+}
+
+// nameOfSetting returns the name of the setting that a node is or lies in, or "".
+func (s *Slot) nameOfSetting(node scenario.Node) string {
+	f, _ := s.settingAround(node)
+	return settingName(f)
 }
 
 // Number compiles a value within a setting of type scenario.Node, in a base unit.

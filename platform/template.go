@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/program/schema"
+	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -73,6 +74,8 @@ type template struct {
 	// fields and size are those of the state after the core.
 	fields []reflect.StructField
 	size   uintptr
+	// digestedFields counts the first of fields, which digests cover.
+	digestedFields int
 
 	accepts []*acceptance
 	inputs  []*input
@@ -93,6 +96,10 @@ type template struct {
 	sightings []sighting
 	// readsParent is set if a script names parent.
 	readsParent bool
+	// waits holds the values that give the length of a wait. notes is defined if hasNotes is set.
+	waits    []*wait
+	notes    State[script.Notes]
+	hasNotes bool
 	// forked holds what its platforms do at a fork.
 	forked []func(*Platform)
 	// looks is how far its platforms can see. glances holds the ranges that its scripts need.
@@ -135,16 +142,23 @@ func (t *template) slot(name string) *Slot {
 // addUndigestedFields adds the last fields of the state, whose names keep them out of the digest.
 func (t *template) addUndigestedFields() {
 	size := t.size
+	t.digestedFields = len(t.fields)
+	recorded := t.recordedWaits()
+	t.hasNotes = t.hasNotes || slices.ContainsFunc(recorded, func(w *wait) bool { return w.isMany })
+	if t.hasNotes {
+		t.notes = State[script.Notes]{t, t.addField(schema.UndigestedList, reflect.TypeFor[script.Notes]())}
+		t.fields[len(t.fields)-1].Tag = `default:""`
+	}
 	if t.ordersByBirth() {
 		t.birth = State[Birth]{t, t.addField(schema.BirthField, reflect.TypeFor[Birth]())}
 	}
-	t.addStatistics()
+	t.addStatistics(recorded)
 	t.size = size // which reaches the digest in the payload that launches a passenger
 }
 
 // addStatistics adds one field that begins with a machineState and goes on with the states of
-// the setters, as far as the template has these. It ends with the pace.
-func (t *template) addStatistics() {
+// the setters and the records of waits, as far as the template has these. It ends with the pace.
+func (t *template) addStatistics(recorded []*wait) {
 	var fields []reflect.StructField
 	if t.machine != nil {
 		fields = reflect.VisibleFields(reflect.TypeFor[machineState]())
@@ -152,6 +166,11 @@ func (t *template) addStatistics() {
 	level := reflect.TypeFor[setLevel]()
 	if t.setters != nil {
 		fields = append(fields, reflect.StructField{Name: "Levels", Type: reflect.ArrayOf(len(t.setters), level)})
+	}
+	var records []int
+	for _, w := range recorded {
+		records = append(records, len(fields))
+		fields = append(fields, w.recordFields()...)
 	}
 	if t.hasPace {
 		fields = append(fields, reflect.StructField{Name: "Pace", Type: reflect.TypeFor[pace](), Tag: `default:""`})
@@ -163,6 +182,9 @@ func (t *template) addStatistics() {
 	offset := t.addField(schema.UndigestedField, all)
 	if t.hasPace {
 		t.pace = State[pace]{t, offset + all.Field(len(fields)-1).Offset}
+	}
+	for i, w := range recorded {
+		w.record = State[waitRecord]{t, offset + all.Field(records[i]).Offset}
 	}
 	if t.machine != nil {
 		t.machine.state = State[machineState]{t, offset}

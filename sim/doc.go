@@ -32,7 +32,8 @@
 //     [Builder.AllowSkippedSteps], [Context.SinceLastStep].
 //   - Draw random numbers: [Context.Rand], [Rand], [Shuffle], [Builder.Stream], [Builder.Seed], [NewRand],
 //     [Context.RestartStream].
-//   - Draw waits anew in a fork: [OnFork], [Event.Withdraw], [Withdrawn].
+//   - Draw waits anew in a fork: [OnFork], [Event.Withdraw], [Withdrawn], [StateInFork],
+//     [Context.RefuseFork].
 //   - Continue stored runs after an edit: [Builder.Renamed], [Builder.Dropped], [Convert].
 //   - Compute alike everywhere: [Exp], [Log], [Log10], [Pow], [Hypot], [Sin], [Cos], [Sincos],
 //     [Asin], [Acos], [Atan2].

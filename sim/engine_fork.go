@@ -8,7 +8,7 @@ type ForkHooks struct {
 	Handlers []ForkHandler
 	// HasOwnHandler is set if the model has called OnFork.
 	HasOwnHandler bool
-	// Adapters run after Handlers. The fork sets them from its ForkPlan, before the program runs.
+	// Adapters run before Handlers. The fork sets them from its ForkPlan, before the program runs.
 	Adapters []ForkHandler
 	// Params points to the parameters as they were before setup. It is nil in a partial program,
 	// and once the program runs.

@@ -195,6 +195,7 @@ func (d *distribution) addLines(b *sim.Builder) {
 			d.fail(c, s, f)
 		}
 	})
+	sim.OnFork(lines, d.refuseRepair)
 	sim.Handle(lines, d.givenFault, func(c *sim.Context, s *feederLine, row int) {
 		f := drawnFault{luck: c.Rand().Uint64()}
 		if d.Faults[row].Kind == "line" {

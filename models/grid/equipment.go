@@ -78,6 +78,8 @@ type line struct {
 	// Faults counts the present faults, which may overlap.
 	Faults int
 	Trip   sim.Ref
+	// _undigested has the name of a field that digests leave out.
+	_undigested repair
 }
 
 func (m *model) addLines(b *sim.Builder) sim.Kind[line] {
@@ -119,9 +121,10 @@ func (m *model) addRandomFaults(b *sim.Builder, lines sim.Kind[line]) {
 	failAtRandom(b, lines, hazardOf, func(c *sim.Context, s *line, f drawnFault) {
 		if s.Faults == 0 {
 			m.fault.Schedule(c, 0, sim.None{})
-			m.clear.Schedule(c, f.repair-f.age, sim.None{})
+			m.beginRepair(c, s, f)
 		}
 	})
+	sim.OnFork(lines, m.redrawRepair)
 }
 
 func (m *model) switchBreaker(c *sim.Context, s *line, what incidentKind) {

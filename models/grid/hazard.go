@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -190,6 +191,7 @@ func (h *hazard) inherited(r *sim.Rand) (last drawnFault, present bool) {
 // on repairs, so fail must ignore a fault of a line that is under repair.
 func failAtRandom[S any](b *sim.Builder, lines sim.Kind[S], hazardOf func(*S) *hazard,
 	fail func(*sim.Context, *S, drawnFault)) {
+	b.Uses(feature.RandomWait)
 	strike := sim.DefineEvent[sim.None](b, "random_fault", sim.Planned)
 	wait := func(c *sim.Context, s *S) {
 		if at := c.Now().Add(hazardOf(s).wait(c.Rand())); at != sim.Never {

@@ -5,7 +5,9 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/program/compat"
+	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -61,7 +63,12 @@ const (
 
 type customer struct{ Class int }
 
-type station struct{ Line sim.Queue[customer] }
+type station struct {
+	Line sim.Queue[customer]
+	// _undigested_list notes when each service with a memory began. Digests leave out a field of
+	// this name.
+	_undigested_list script.Notes `default:""`
+}
 
 // A source is an entity of its own so that it has its own random stream: arrivals then stay the
 // same when service changes, which common and antithetic random numbers rely on.
@@ -101,6 +108,9 @@ func setup(b *sim.Builder, p *Params) error {
 	if err := p.checkStations(); err != nil {
 		return err
 	}
+	if slices.ContainsFunc(services, (*service).hasMemory) {
+		b.Uses(feature.RandomWait)
+	}
 	b.AllowSpeculation()
 	b.SetReusable()
 	b.SetLimits(sim.Limits{Lookahead: p.Transit, LocalSends: true})
@@ -123,7 +133,7 @@ func setup(b *sim.Builder, p *Params) error {
 	sources := sim.DefineKind[source](b, "source", "sends new customers to a station")
 	for i, s := range n.stations {
 		spec.Labels, spec.Servers = append(spec.Labels, s.Name), append(spec.Servers, s.Servers)
-		n.Place(sim.Add(stations, sim.Vec{}, station{sim.Queue[customer]{Label: i}}), i)
+		n.Place(sim.Add(stations, sim.Vec{}, station{Line: sim.Queue[customer]{Label: i}}), i)
 		n.Place(sim.Add(sources, sim.Vec{}, source{i}), i)
 	}
 	m.servers = sim.DefineResource(b, stations, spec)
@@ -225,18 +235,22 @@ func (m *model) redrawEmit(c *sim.Context, s *source) {
 	m.scheduleEmit(c, s)
 }
 
-// redrawStation redraws the memoryless waits. Other services keep their end times.
+// redrawStation draws the patience and the rest of each service anew.
 func (m *model) redrawStation(c *sim.Context, s *station) {
 	m.servers.RenewPatience(c, s, func(customer) sim.Duration { return m.drawPatience(c, s) })
-	if service := m.services[s.Line.Label]; service.formula == nil || service.formula.Memoryless != nil {
-		for _, was := range m.finish.Withdraw(c) {
-			m.finish.Schedule(c, service.draw(c.Rand()), was.Payload)
-		}
+	service := m.services[s.Line.Label]
+	noteOf := s._undigested_list.ByDue(0, c.Now())
+	for _, was := range m.finish.Withdraw(c) {
+		m.finish.ScheduleAt(c, service.redraw(c, noteOf(was.At), was.At), was.Payload)
 	}
 }
 
 func (m *model) onService(c *sim.Context, s *station, j customer, waited sim.Duration) {
-	m.finish.Schedule(c, m.services[s.Line.Label].draw(c.Rand()), j)
+	service := m.services[s.Line.Label]
+	end := m.finish.Schedule(c, service.draw(c.Rand()), j)
+	if service.hasMemory() {
+		s._undigested_list.Add(c.Now(), 0, end.At, 1)[noteBegan] = uint64(c.Now())
+	}
 	if c.Now() < sim.Time(m.Warmup) {
 		return
 	}

@@ -16,6 +16,7 @@ type service struct {
 	mean sim.Duration
 	// formula gives seconds. Without one, the times are exponential.
 	formula *script.Expr
+	law     *script.Law
 	text    string
 	slots   int
 	// usesValue is set if the station's value of service has an effect.
@@ -53,14 +54,17 @@ func newService(text string, value sim.Duration) (s *service, err error) {
 	if text != "" {
 		describe := func(help, problem string) string { return fmt.Sprintf("%s: %s; %s", s.name(), problem, help) }
 		var c script.Compiler
-		s.formula = c.Expression(script.Source{
+		source := script.Source{
 			Text:   text,
 			Report: func(_ int, help, problem string) { err = cmp.Or(err, errors.New(describe(help, problem))) },
 			Warn: func(_ int, code, help, doubt string) {
 				s.doubts = append(s.doubts, warning.Mark(code, "", describe(help, doubt)))
 			},
 			Where: func(int) string { return s.name() },
-		}, scope{value, &s.usesValue}, script.Want{Type: script.NumberOf("s")})
+		}
+		s.formula, s.law = c.Law(func() *script.Expr {
+			return c.Expression(source, scope{value, &s.usesValue}, script.Want{Type: script.NumberOf("s")})
+		})
 		s.slots = c.Slots
 	}
 	switch {
@@ -108,6 +112,36 @@ func (s *service) draw(r *sim.Rand) sim.Duration {
 			"%s returned %.3g s: use a distribution that is never negative, or max(0 s, ...)", s.name(), seconds)})
 	}
 	return sim.FromSeconds(seconds)
+}
+
+// noteBegan is the word of a service's note that tells when the service began.
+const noteBegan = script.NoteValues
+
+// hasMemory reports whether a fork must know the age of a service to draw its rest.
+func (s *service) hasMemory() bool { return s.formula != nil && s.formula.Memoryless == nil }
+
+// redraw returns the end of a service in a fork, and updates its note, which may be nil.
+func (s *service) redraw(c *sim.Context, note script.Note, due sim.Time) sim.Time {
+	switch {
+	case !s.hasMemory():
+		due = c.Now().Add(s.draw(c.Rand()))
+	case note != nil:
+		began := sim.Time(note[noteBegan])
+		frame := &script.Frame{Rand: c.Rand(), Slots: make([]uint64, s.slots)}
+		length, ok := s.law.Draw(frame, script.Drawing{Least: c.Now().Sub(began)})
+		if !ok {
+			c.RefuseFork("a service has lasted %v, which %s hardly ever does: use a single distribution",
+				c.Now().Sub(began), s.name())
+		}
+		due = began.Add(length)
+	default:
+		c.RefuseFork("the checkpoint does not tell when its services began, so %s cannot be drawn anew: repeat the run "+
+			"with this program and such a service_time, and fork from one of the new checkpoints", s.name())
+	}
+	if note != nil {
+		note[script.NoteDue] = uint64(due)
+	}
+	return due
 }
 
 // scope is a script.Scope with the one name service.

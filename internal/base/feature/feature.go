@@ -107,6 +107,8 @@ const Total = "total"
 
 // The features of stored work, which no setup reports.
 const (
+	// RandomWait is a wait whose rest a fork draws anew, given its age.
+	RandomWait = "random wait"
 	// Fork is work that is forked or split.
 	Fork = "fork"
 	// ZeroOfSample is a 0 in a sweep's row that may be a statistic of a sample or total without values.

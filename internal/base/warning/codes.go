@@ -40,7 +40,6 @@ const (
 	EarlierRules = "earlier-rules"
 	EditedModel  = "edited-model"
 	ForkInPart   = "fork-in-part"
-	SharedDraws  = "shared-draws"
 	ForkStart    = "fork-start"
 
 	Unrepeatable    = "unrepeatable"
@@ -105,8 +104,7 @@ func Kinds() []Kind {
 		{Refused, biasing, "Work that an earlier release has stored has a fault for which new work is refused."},
 		{EarlierRules, biasing, "A stored run keeps defaults or a scenario that have since changed, or lacks a correction of your own model."},
 		{EditedModel, biasing, "An edit does not take full effect in a stored run."},
-		{ForkInPart, biasing, "A fork's change applies only in part."},
-		{SharedDraws, biasing, "Forks share random times, and so vary too little."},
+		{ForkInPart, biasing, "A fork's change to a Go model applies only in part."},
 		{ForkStart, harmless, "Forks start at another time, or with other files, than expected."},
 
 		{Unrepeatable, biasing, "A repeated run gives another answer."},
@@ -138,6 +136,7 @@ func retired() []Kind {
 		{Code: "missed-change", CanBias: biasing},
 		{Code: "overdrawn-field", CanBias: biasing},
 		{Code: "renamed-column", CanBias: harmless},
+		{Code: "shared-draws", CanBias: biasing},
 		{Code: "shared-gauge", CanBias: biasing},
 		{Code: "still-true", CanBias: biasing},
 		{Code: "stretched-sum", CanBias: biasing},

@@ -122,7 +122,8 @@ func OfAuthor(p *sim.Program, count int) (entries []string) {
 
 // WithoutForks returns the corrections that concern a run that is neither forked nor split.
 func WithoutForks(names []string) []string {
-	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == forkWaits })
+	isOfForks := func(name string) bool { return name == forkWaits || name == agedWaits }
+	return slices.DeleteFunc(slices.Clone(names), isOfForks)
 }
 
 func isOfSimnode(name string) bool {

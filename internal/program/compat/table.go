@@ -15,6 +15,9 @@ type correction struct {
 
 const and = " + "
 
+// agedWaits is the name of a correction that concerns only forks and splitting.
+const agedWaits = "random waits in progress in forks and splitting"
+
 // These features need no report from setup.
 const (
 	// gauge is a series that is a gauge.
@@ -63,5 +66,6 @@ func since14() []correction {
 		row(v15, "the limit on spawning at one instant", "spawn of its own kind"),
 		row(v15, "routes between stations that were rounded down", "routes that add up to almost 1"),
 		row(v15, "the mean, least and greatest of an empty total", "total + zero of a sample"),
+		row(v15, agedWaits, "random wait + fork"),
 	}
 }

@@ -1,6 +1,7 @@
 package schema
 
 import (
+	"encoding/binary"
 	"reflect"
 	"slices"
 )
@@ -9,36 +10,60 @@ import (
 // can add a field for statistics to a released model. It must have a fixed size without padding.
 const UndigestedField = "_undigested"
 
-// isUndigested reports whether digests leave out a field that stands at the end of a state.
+// UndigestedList is the name of a []uint64 that digests leave out. It stands before the other such
+// fields. Its last element is its length, so that its start can be found from the end of a state.
+const UndigestedList = UndigestedField + "_list"
+
+// isUndigested reports whether digests leave out a field of fixed size at the end of a state.
 func isUndigested(field string) bool { return field == UndigestedField || field == BirthField }
 
-// UndigestedBytes returns the number of bytes at the end of an encoded state that digests leave out.
-func UndigestedBytes(state reflect.Type) (size int) {
-	if state.Kind() != reflect.Struct {
-		return 0
-	}
-	for i := state.NumField() - 1; i >= 0 && isUndigested(state.Field(i).Name); i-- {
-		size += int(state.Field(i).Type.Size())
-	}
-	return size
+// Undigested describes the end of an encoded state, which digests leave out.
+type Undigested struct {
+	fixed   int
+	hasList bool
 }
 
-// StoredUndigestedBytes returns UndigestedBytes for each stored kind.
-func (m *Mapping) StoredUndigestedBytes() []int {
+// Trim returns the part of an encoded state that digests cover.
+func (u Undigested) Trim(encoded []byte) []byte {
+	const word = 8
+	end := max(len(encoded)-u.fixed, 0)
+	if u.hasList && end >= word {
+		words := min(binary.LittleEndian.Uint64(encoded[end-word:]), uint64(end/word-1))
+		end -= word * (int(words) + 1)
+	}
+	return encoded[:end]
+}
+
+// UndigestedOf describes a type of state.
+func UndigestedOf(state reflect.Type) (u Undigested) {
+	if state.Kind() != reflect.Struct {
+		return u
+	}
+	i := state.NumField() - 1
+	for ; i >= 0 && isUndigested(state.Field(i).Name); i-- {
+		u.fixed += int(state.Field(i).Type.Size())
+	}
+	u.hasList = i >= 0 && state.Field(i).Name == UndigestedList
+	return u
+}
+
+// StoredUndigested is UndigestedOf for each stored kind.
+func (m *Mapping) StoredUndigested() []Undigested {
 	types := m.stored.Types
-	sizes := make([]int, len(m.stored.Kinds))
+	all := make([]Undigested, len(m.stored.Kinds))
 	for i, k := range m.stored.Kinds {
 		if k.Tiles {
 			continue
 		}
 		for _, f := range slices.Backward(types[k.State].Fields) {
 			if !isUndigested(f.Name) {
+				all[i].hasList = f.Name == UndigestedList
 				break
 			}
-			sizes[i] += max(types[f.Type].Size, 0)
+			all[i].fixed += max(types[f.Type].Size, 0)
 		}
 	}
-	return sizes
+	return all
 }
 
 // DiffersUndigested reports whether a field that digests leave out is missing or new. That is no

@@ -81,7 +81,7 @@ func builtin(name string) *Expr {
 	}
 	for _, b := range builtins() {
 		if b.Name == name {
-			return NewFunction(b.Compile)
+			return &Expr{Type: Type{Kind: Function}, Call: b.Compile, isPure: true}
 		}
 	}
 	return nil
@@ -160,6 +160,8 @@ func picked(a, b *Expr, pick func(a, b float64) float64) *Expr {
 	x, y := a.Number, b.Number
 	e := &Expr{Type: a.Type, Number: func(f *Frame) float64 { return pick(x(f), y(f)) }}
 	e.Forecast = forecastOfTwo(boundPick(pick), a, b)
+	e.draws = a.draws || b.draws
+	e.tail = tailOfPick(a, b, pick(0, 1) == 0)
 	return e.Within(pick(aLow, bLow), pick(aHigh, bHigh)).From(a, b)
 }
 

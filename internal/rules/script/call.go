@@ -23,6 +23,8 @@ type Call struct {
 	want Type
 	// takesUnknown is set by a function whose result is unknown if an argument is.
 	takesUnknown bool
+	// draws is set by Draws, and isDefinition by Definition.Compile.
+	draws, isDefinition bool
 }
 
 func (u *unit) call(n *syntax.CallExpr, want Want) *Expr {
@@ -46,7 +48,12 @@ func (u *unit) call(n *syntax.CallExpr, want Want) *Expr {
 	before := u.faults
 	c := u.arguments(name, n)
 	c.want = want.Type
+	firstOrigin := len(u.origins)
 	e := callee.Call(c)
+	if c.draws {
+		u.noteDraw(c, firstOrigin)
+	}
+	u.tracing.noteCall(c, callee)
 	switch {
 	case u.faults > before:
 		return Failed()
@@ -205,6 +212,7 @@ func (c *Call) Word(param string) string {
 func (c *Call) Draws() {
 	c.unit.fleetingUses++
 	c.unit.HasDrawn = true
+	c.draws = true
 	if c.unit.steady {
 		c.Report("assign the random value to a variable first, or use \"every\" and \"if\"",
 			"%s draws random numbers, which is not allowed here", c.Name)

@@ -23,9 +23,10 @@ func choice(c *Call) *Expr {
 	e := c.Arg(names[0], Type{})
 	for i, name := range names[1:] {
 		// Taking the nth value with a probability of 1/n makes all values equally likely.
-		takes := &Expr{Type: Type{Kind: Bool}, Steady: true, Bool: func(f *Frame) bool {
+		takes := &Expr{Type: Type{Kind: Bool}, Steady: true, draws: true, Bool: func(f *Frame) bool {
 			return f.Rand.IntN(int64(i)+2) == 0
 		}}
+		takes.probability = func(*Frame) float64 { return 1 / float64(i+2) }
 		e = choose(c.Place, takes, c.Arg(name, e.Type), e)
 	}
 	return e

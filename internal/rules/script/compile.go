@@ -75,8 +75,6 @@ type Compiler struct {
 	Guard Guard
 	// Tests holds the conditions of the if statements that guard that code.
 	Tests []Test
-	// ExponentialTimes lists the calls that draw a duration from an exponential distribution.
-	ExponentialTimes []Place
 	// Features names what the scripts use, such as feature.Arithmetic or "log10()".
 	Features []string
 	// Observer is nil unless the references of scripts are wanted.
@@ -87,6 +85,12 @@ type Compiler struct {
 	loopsAround int
 	// HasDrawn is set by each call that draws random numbers.
 	HasDrawn bool
+	// draws counts the calls that draw random numbers.
+	draws int
+	// tracing is nil outside Law.
+	tracing *tracing
+	// origins collects the cells that expressions read; see Expr.origins.
+	origins []*Cell
 	// decisions is what Traced was given, or nil.
 	decisions *Decisions
 	// excused counts the failures of constants that were deferred to run time; see Place.Excuses.
@@ -128,6 +132,7 @@ type unit struct {
 	// The rest is for a function. body notes whether all its expressions are constant, and whether
 	// any of them drifts.
 	params            map[string]*Expr
+	paramCells        map[string]*Cell
 	body              *Expr
 	results           []*exit
 	acted, bareReturn bool
@@ -315,7 +320,7 @@ func FitsAnyUnit(e *Expr) bool {
 
 // expr compiles an expression of any type; want only chooses among the meanings of a name.
 func (u *unit) expr(n syntax.Expr, want Want) (e *Expr) {
-	fleetingBefore := u.fleetingUses
+	fleetingBefore, drawsBefore, firstOrigin := u.fleetingUses, u.draws, len(u.origins)
 	defer func() {
 		u.depth--
 		if r := recover(); r != nil {
@@ -333,6 +338,11 @@ func (u *unit) expr(n syntax.Expr, want Want) (e *Expr) {
 		if u.fleetingUses > fleetingBefore && !e.Const {
 			e.fleeting = true
 		}
+		if u.draws > drawsBefore && !e.Const {
+			e.draws = true
+		}
+		u.noteOrigin(e.cell)
+		u.noteOrigins(e, firstOrigin)
 		if !e.OK() {
 			u.observeFault()
 		}
@@ -342,6 +352,14 @@ func (u *unit) expr(n syntax.Expr, want Want) (e *Expr) {
 		return u.start(n).Report("store parts of it in variables",
 			"the expression is nested more than %d levels deep", maxDepth)
 	}
+	if u.tracing != nil {
+		return u.traced(n, want)
+	}
+	return u.node(n, want)
+}
+
+// node is expr for each sort of syntax.
+func (u *unit) node(n syntax.Expr, want Want) *Expr {
 	switch n := n.(type) {
 	case *syntax.ParenExpr:
 		return u.expr(n.X, want)
@@ -406,6 +424,7 @@ func (u *unit) lookup(n *syntax.Ident, want Want) *Expr {
 	if e := u.params[n.Name]; e != nil && !calling {
 		u.observeName(n, nil)
 		u.noteName("")
+		u.noteOwnOrigin(u.paramCells[n.Name])
 		return e
 	}
 	if n.Name == "it" && u.process != nil {
@@ -521,6 +540,8 @@ func choose(at Place, test, a, b *Expr) *Expr {
 		bLow, bHigh := b.Range()
 		e.Number = either(is, a.Number, b.Number)
 		e.Veto = vetoOfChoice(test, a, b)
+		e.draws = test.draws || a.draws || b.draws
+		e.tail = tailOfChoice(test, a, b)
 		e.Rate = rateOfChoice(test, a, b)
 		if needsForecast(a, b) {
 			e.Forecast = courseOfChoice(test, forecastOf(a), forecastOf(b))

@@ -20,6 +20,8 @@ type distribution struct {
 	needs string
 	valid func(p [3]float64) bool
 	draw  func(r *sim.Rand, p [3]float64) float64
+	// tail is as the type tail describes it. It is nil for whole numbers.
+	tail func(p [3]float64, x float64) float64
 	// support says which values can be drawn.
 	support support
 }
@@ -52,6 +54,7 @@ func distributions() []distribution {
 	positive := func(p [3]float64) bool { return p[0] > 0 && p[1] > 0 }
 	return []distribution{{
 		name:    "uniform",
+		tail:    uniformTail,
 		doc:     "a uniformly distributed value from low to high",
 		scaled:  []string{"low", "high"},
 		needs:   "low <= high",
@@ -73,6 +76,7 @@ func distributions() []distribution {
 		support: betweenEnds,
 	}, {
 		name:   "triangular",
+		tail:   triangularTail,
 		doc:    "a value from low to high, most likely near mode",
 		scaled: []string{"low", "mode", "high"},
 		needs:  "low <= mode <= high, and low < high",
@@ -85,6 +89,7 @@ func distributions() []distribution {
 		support: betweenEnds,
 	}, {
 		name:    "normal",
+		tail:    normalTail,
 		doc:     "a normally distributed value with standard deviation sd",
 		scaled:  []string{"mean", "sd"},
 		needs:   "sd >= 0",
@@ -93,6 +98,7 @@ func distributions() []distribution {
 		support: anyValue,
 	}, {
 		name:    "exponential",
+		tail:    exponentialTail,
 		doc:     "an exponentially distributed value, such as the time between independent events",
 		scaled:  []string{"mean"},
 		needs:   "mean > 0",
@@ -101,6 +107,7 @@ func distributions() []distribution {
 		support: notNegative,
 	}, {
 		name:    "lognormal",
+		tail:    lognormalTail,
 		doc:     "a value whose logarithm is normally distributed, with standard deviation sigma",
 		scaled:  []string{"median"},
 		plain:   []string{"sigma"},
@@ -110,6 +117,7 @@ func distributions() []distribution {
 		support: notNegative,
 	}, {
 		name:    "weibull",
+		tail:    weibullTail,
 		doc:     "a Weibull-distributed value, such as a lifetime",
 		scaled:  []string{"scale"},
 		plain:   []string{"shape"},
@@ -119,6 +127,7 @@ func distributions() []distribution {
 		support: notNegative,
 	}, {
 		name:    "gamma",
+		tail:    gammaTail,
 		doc:     "a gamma-distributed value, with mean scale × shape",
 		scaled:  []string{"scale"},
 		plain:   []string{"shape"},
@@ -159,8 +168,11 @@ func (d distribution) compile(c *Call) *Expr {
 	}
 	e := &Expr{Type: args[0].Type, Number: func(f *Frame) float64 { return d.draw(f.Rand, parameters(f)) }}
 	if d.isExponential(args) {
-		e.Memoryless = exponentialDraw(c, args[0])
+		e.Memoryless = (&Memoryless{Mean: 1}).times(args[0])
 		e.Exponential = !args[0].fleeting
+	}
+	if d.tail != nil && !slices.ContainsFunc(args, func(arg *Expr) bool { return arg.draws }) {
+		e.tail = func(f *Frame, x float64) float64 { return d.tail(parameters(f), x) }
 	}
 	e.DriftsWith(args...)
 	switch d.support {
@@ -202,6 +214,9 @@ func chance(c *Call) *Expr {
 		}}).From()
 	}
 	e := &Expr{Type: Type{Kind: Bool}, Bool: func(f *Frame) bool { return f.Rand.Bernoulli(p.Number(f)) }}
+	if !p.draws {
+		e.probability = p.Number
+	}
 	e.DriftsWith(p)
 	return e
 }

@@ -24,6 +24,8 @@ type Frame struct {
 	Trace *Trace
 	// lists holds copies of the lists that loops are going through.
 	lists []byte
+	// saved holds the inputs of a Law while a fork draws from it. Otherwise it is nil.
+	saved []uint64
 	// beforeRun is set while a function of constants is computed during compilation.
 	beforeRun bool
 	// resumesAt is the number of the wait to which a process is returning, and otherwise 0.
@@ -186,6 +188,17 @@ type Expr struct {
 	// RowEnds holds Next of each step table that the value is computed from.
 	RowEnds []func(*Frame) sim.Time
 
+	// draws is set if the text of the expression draws random numbers. tail is nil unless their
+	// distribution is known, and probability unless the expression is a call of chance.
+	draws       bool
+	tail        tail
+	probability func(*Frame) float64
+	// cell is that of the variable or field which the expression is. origins holds all cells from
+	// which the value is computed.
+	cell    *Cell
+	origins []*Cell
+	// isPure is set for a function that reads only its arguments.
+	isPure bool
 	// step is what a sum or a difference adds to its first operand; see Change.By.
 	step float64
 	// adopt is set for a local that has only held a plain 0 or inf. It gives that local a unit.

@@ -46,6 +46,8 @@ func (d *Definition) Compile(c *Call) *Expr {
 		params:   map[string]*Expr{},
 		body:     ConstantBool(true),
 	}
+	u.paramCells = map[string]*Cell{}
+	c.isDefinition = true
 	args, stores := u.bind(c, d.Params)
 	u.work += len(source.Text) + callWork
 	switch {
@@ -89,6 +91,8 @@ func (u *unit) bind(c *Call, params []string) (args []*Expr, stores []func(*Fram
 			param.MayBeUnknown = arg.MayBeUnknown
 			param.usesTimeOfDay = arg.usesTimeOfDay
 		}
+		u.paramCells[name] = NewCell(arg.Type)
+		u.paramCells[name].takes(arg)
 		u.params[name], args = param, append(args, arg)
 	}
 	return args, stores

@@ -61,11 +61,12 @@ func (c counter) of(words []uint64) int { return int(uint64(len(words)) * uint64
 func (l *ListVariable) Expr() *Expr {
 	_, size := l.Type.Element()
 	count := l.counter()
-	e := &Expr{Type: l.Type, variable: l, Steady: true, List: func(f *Frame) (unsafe.Pointer, int) {
+	e := &Expr{Type: l.Type, variable: l, cell: l.Cell, Steady: true, List: func(f *Frame) (unsafe.Pointer, int) {
 		words := *l.words(f)
 		return unsafe.Pointer(unsafe.SliceData(words)), count.of(words)
 	}}
 	e.Assign = func(value *Expr) func(*Frame) {
+		l.Cell.takes(value)
 		return func(f *Frame) {
 			first, n := value.List(f)
 			// The list gets new memory, since the value may be this list.
@@ -122,7 +123,7 @@ func (l *ListVariable) method(c *Call, list *Expr) *Expr {
 		return NewAction(func(f *Frame) { *l.words(f) = nil })
 	case "append":
 		c.Takes("value")
-		keep := field.Store(memory, c.Arg("value", element))
+		keep := Field{Type: element, Cell: l.Cell}.Store(memory, c.Arg("value", element))
 		return NewAction(func(f *Frame) { keep(f); l.add(f, c.Place, memory(f), width) })
 	case "pop":
 		i := Constant(Type{Kind: Number}, -1)

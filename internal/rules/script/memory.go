@@ -37,6 +37,8 @@ type Field struct {
 	Choices string
 	// Bounds, unless nil, holds the least and greatest value of a number.
 	Bounds *[2]float64
+	// Cell, unless nil, follows the drawn times that scripts store in the field.
+	Cell *Cell
 }
 
 // Held says how a number is held in memory.
@@ -84,7 +86,7 @@ type Memory func(*Frame) unsafe.Pointer
 
 // Load compiles the reading of a field.
 func (field Field) Load(in Memory) *Expr {
-	e, at := &Expr{Type: field.Type, Bounds: field.Bounds}, field.Offset
+	e, at := &Expr{Type: field.Type, Bounds: field.Bounds, cell: field.Cell}, field.Offset
 	switch kind := field.Type.Kind; {
 	case kind == Bool:
 		e.Bool = func(f *Frame) bool { return *(*bool)(unsafe.Add(in(f), at)) }
@@ -116,6 +118,7 @@ func (field Field) LoadSteady(in Memory) *Expr {
 
 // Store compiles the writing of a value of the field's type.
 func (field Field) Store(in Memory, value *Expr) func(*Frame) {
+	field.Cell.takes(value)
 	at := field.Offset
 	switch kind, number := field.Type.Kind, value.Number; {
 	case kind == Bool:

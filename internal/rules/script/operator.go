@@ -242,6 +242,7 @@ func arithmetic(at Place, op syntax.Token, a, b *Expr) *Expr {
 	bLow, bHigh := b.Range()
 	e, possible := &Expr{Type: a.Type, Rate: rate(op, a, b)}, true
 	e.Powers = a.Powers.combinedWith(op, b.Powers)
+	e.tail = tailOfArithmetic(op, a, b)
 	switch op {
 	case syntax.PLUS:
 		e.step = stepOf(op, b)

@@ -33,6 +33,10 @@ type local struct {
 	slot  slot
 	at    Place
 	read  bool
+	// cell follows the drawn times that it holds. lastUse is the number of the last wait that comes
+	// before a use of the local, or has one.
+	cell    Cell
+	lastUse int
 	// open is set while it has only held a plain 0 or inf, so that its unit is not known.
 	open bool
 	// usesTimeOfDay is set once it has been given a value with Expr.usesTimeOfDay.
@@ -232,6 +236,10 @@ func (u *unit) read(l *local, at Place) *Expr {
 	case !slices.Contains(u.assigned, l):
 		return at.Report("set it before the if or the loop", "%s may have no value here", l.field.Name)
 	}
+	l.lastUse = u.waitsSoFar()
+	if isTime(l.field.Type) {
+		u.noteOwnOrigin(&l.cell)
+	}
 	e := l.slot.load(l.field.Type)
 	e.closed = true
 	e.usesTimeOfDay = l.usesTimeOfDay
@@ -340,6 +348,7 @@ func (u *unit) assignLocal(id *syntax.Ident, s *syntax.AssignStmt) func(*Frame) 
 	l.open = l.open || (isNew && FitsAnyUnit(value))
 	l.usesTimeOfDay = l.usesTimeOfDay || value.usesTimeOfDay
 	l.mayBeUnknown = l.mayBeUnknown || value.MayBeUnknown
+	l.cell.takes(value)
 	l.read = wasRead // x += 1 alone is no use of x
 	return l.slot.store(value)
 }
@@ -469,9 +478,11 @@ func (u *unit) loop(s *syntax.ForStmt) statement {
 	if u.waitsWithin(s) {
 		return u.waitingLoop(s, id)
 	}
+	firstOrigin := len(u.origins)
 	iterations, list, element, size := u.loopOver(s.X)
 	before, at := slices.Clip(u.assigned), u.start(s)
 	l := u.loopVariable(id, element)
+	l.cell.from = append(l.cell.from, u.origins[firstOrigin:]...)
 	body, count := u.loopBody(s.Body, iterations), iterations.Number
 	u.assigned = before
 	return func(f *Frame) flow {

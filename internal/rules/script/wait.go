@@ -64,6 +64,17 @@ func (w *Wait) Locals() (list []Local) {
 	return list
 }
 
+// HeldDraw returns the place of a draw whose time a local holds during the wait, and the name of the
+// local, if the process may still wait for that time. It needs all scripts to be compiled.
+func (w *Wait) HeldDraw() (draw *Place, name string) {
+	for _, l := range w.kept {
+		if draw := l.cell.AwaitedDraw(); draw != nil && l.lastUse >= w.Earliest {
+			return draw, l.field.Name
+		}
+	}
+	return nil, ""
+}
+
 // Args returns the number of arguments.
 func (w *Wait) Args() int { return len(w.call.Args) }
 
@@ -103,25 +114,31 @@ func (w *Wait) Name(i int) (name string, lastWord Place) {
 }
 
 // Arg compiles an argument as an action, a duration or a condition. A condition that drifts has
-// Expr.Next.
-func (w *Wait) Arg(i int) *Expr {
+// Expr.Next. Only a duration has a law.
+func (w *Wait) Arg(i int) (*Expr, *Law) {
 	u, n := w.unit, w.call.Args[i]
 	at := w.ArgAt(i)
-	duration := Want{Type: NumberOf("s")}
 	if either, ok := n.(*syntax.BinaryExpr); ok && (either.Op == syntax.PIPE || either.Op == syntax.AMP) {
 		return u.at(either.OpPos).Report("write wait(a, b) for the first of two, and two waits for both",
-			"%v does not join what a process waits for", either.Op)
+			"%v does not join what a process waits for", either.Op), nil
 	}
-	switch e := u.expr(n, Want{}); {
-	case !e.OK() || e.Type.Kind == Action:
+	e, law := u.Law(func() *Expr {
+		e := u.expr(n, Want{})
+		if e.Type.Kind == Number || e.Type.Kind == Function {
+			return Checked(u.fit(e, Want{Type: NumberOf("s")}, at), at)
+		}
 		return e
-	case e.Type.Kind == Number:
-		return Checked(u.fit(e, duration, at), at)
-	case e.Type.Kind == Function:
-		return u.fit(e, duration, at)
-	case e.Type.Kind != Bool:
-		return at.Report("wait for a duration, a condition, a command or an event", "a process cannot wait for %v", e.Type)
+	})
+	switch e.Type.Kind {
+	case Invalid, Action, Number:
+		return e, law
+	case Bool:
+		return u.awaitedCondition(n, at), nil
 	}
+	return at.Report("wait for a duration, a condition, a command or an event", "a process cannot wait for %v", e.Type), nil
+}
+
+func (u *unit) awaitedCondition(n syntax.Expr, at Place) *Expr {
 	// Only now is the argument known to be a condition. A condition is computed repeatedly, and
 	// after the record of the last event is gone, so it must not use that record.
 	assigned := u.assigned

@@ -43,7 +43,7 @@ func TestTheOtherAdviceOfRefusedForksWorks(t *testing.T) {
 	const passed = "choose a later end or an earlier checkpoint"
 	from := newStudy(t, fmt.Sprintf(shop, random)).snapshot(sim.Hour)
 	fixed := newStudy(t, fmt.Sprintf(shop, "{every: 2 h, do: x = 2}"))
-	wantError(t, from.Check(fixed.setup()), "can only become exponential, or change from one fixed")
+	wantError(t, from.Check(fixed.setup()), "can only become random, or change from one fixed")
 	exponential := newStudy(t, fmt.Sprintf(shop, "{every: exponential(2 h), do: x = 2}"))
 	check(t, from.Check(exponential.setup()))
 	longer := newStudy(t, fmt.Sprintf(shop, "{every: 150 min, do: x = 2}"))

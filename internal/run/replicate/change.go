@@ -92,7 +92,7 @@ func refusal(p *sim.Program, findings []string) error {
 }
 
 // sharedWaits returns the finding about a Go model that does not say which waits its forks draw
-// anew, or none. when names the time of the forks. A model with a planner has its own finding, and
+// anew, or none. when names the time of the forks. A model with a planner sees to that itself, and
 // one with steps draws anew in each step.
 func sharedWaits(p *sim.Program, when string) []string {
 	if p.Fork.Planner != nil || p.Fork.HasOwnHandler || p.Steps.Every > 0 {
@@ -100,7 +100,7 @@ func sharedWaits(p *sim.Program, when string) []string {
 	}
 	return []string{warning.Markf(warning.Refused, "sim.OnFork",
 		"all forks share the waits in progress %s, because model %s has no handler of sim.OnFork: "+
-			"add one that draws its exponential waits anew (simnode docs docs/reference/model-rules.md), "+
+			"add one that draws its random waits anew (simnode docs docs/reference/model-rules.md), "+
 			"or, if nothing needs a new draw, sim.OnFork(KIND, func(*sim.Context, *STATE) {})",
 		when, p.Model.Name)}
 }

@@ -123,7 +123,7 @@ func TestParamsOfBuiltInModelsTakeEffectOrAreRefused(t *testing.T) {
 			if name == "airspace-us" {
 				tier.Slow(t)
 			}
-			s := study{t, "../../../scenarios/" + name + ".yaml", scenario.Options{Models: allModels()}}
+			s := study{t, "../../../scenarios/" + name + ".yaml", scenario.Options{Models: allModels()}, 1}
 			for set := range strings.SplitSeq(sets, ";") {
 				if set != "" {
 					s = s.with(strings.Replace("params."+set, "params.end=", "end=", 1))

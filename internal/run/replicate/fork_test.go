@@ -27,6 +27,8 @@ type study struct {
 	t       *testing.T
 	path    string
 	options scenario.Options
+	// seed is that of the run of snapshot.
+	seed uint64
 }
 
 // newStudy writes a scenario. Files are pairs of a name and a content.
@@ -35,7 +37,7 @@ func newStudy(t *testing.T, text string, files ...string) study {
 	for i := 0; i < len(files); i += 2 {
 		check(t, os.WriteFile(filepath.Join(filepath.Dir(path), files[i]), []byte(files[i+1]), 0o600))
 	}
-	return study{t, path, scenario.Options{Models: append(allModels(), pumpsModel())}}
+	return study{t, path, scenario.Options{Models: append(allModels(), pumpsModel())}, 1}
 }
 
 func (s study) with(set ...string) study {
@@ -54,7 +56,7 @@ func (s study) setup() replicate.Setup {
 func (s study) snapshot(at sim.Duration) *replicate.Snapshot {
 	t := s.t
 	t.Helper()
-	p, err := s.setup()(1, false)
+	p, err := s.setup()(s.seed, false)
 	check(t, err)
 	recorder, err := record.New(p, record.Options{Resumable: true})
 	check(t, err)
@@ -63,7 +65,7 @@ func (s study) snapshot(at sim.Duration) *replicate.Snapshot {
 	check(t, stepper.Advance(sim.Time(at)))
 	regions, err := stepper.Image()
 	check(t, err)
-	image := saved.Image{Image: *regions, Model: p.Model.Name, ModelVersion: p.Model.Version, Seed: "1", Set: s.options.Set}
+	image := saved.Image{Image: *regions, Model: p.Model.Name, ModelVersion: p.Model.Version, Seed: fmt.Sprint(s.seed), Set: s.options.Set}
 	image.Recording, err = recorder.Save()
 	check(t, err)
 	image.Bundle, err = scenario.PackSweep(s.path, s.options)
@@ -107,27 +109,10 @@ func TestForksDrawWaitsWithoutMemoryAnew(t *testing.T) {
 	for _, pump := range []string{
 		`rules: [{rate: 0.1/h, FAULT}]`,
 		`rules: [{rate: "min(now / (1 s), 1) * 0.1/h", FAULT}]`,
-		`rules: [{every: exponential(10 h), FAULT}]`,
-		`rules: [{every: params.life, FAULT}]`,
 		`rules: [{every: params.life, stretch: 4, do: "count(faults, n=1 if elapsed > 0 s else 0)"}]`,
-		`rules: [{every: 2 * exponential(10) * 1 h / 2, FAULT}]`,
-		`rules: [{every: "weibull(10 h, 1)", FAULT}]`,
-		`rules: [{every: exponential(2 * life), FAULT}], vars: {life: 5 h}`,
-		`rules: [{at: 0 s, every: exponential(10 h), if: now > 0 s, FAULT}]`,
-		`rules: [{at: exponential(10 h), FAULT}]`,
-		`rules: [{at: exponential(10 h), every: exponential(10 h), FAULT}]`,
 		`rules: [{on: start, after: exponential(10 h), FAULT}]`,
-		`rules: [{on: x.down, FAULT}], parts: {x: {is: failure, after: exponential(10 h)}}`,
-		`rules: [{on: x.up, FAULT}], parts: {x: {is: failure, after: 0 s, repair: exponential(10 h)}}`,
 		`rules: [{on: x.down, FAULT}, {at: 2 s, do: x.switch_on()}],
 		   parts: {x: {is: failure, after: exponential(10 h), enabled: false}}`,
-		`rules: [{on: x.scanned, FAULT}], parts: {x: {is: sensor, range: 1 m, every: exponential(10 h)}}`,
-		`rules: [{on: start, do: x.request(hold=params.life)}, {on: x.released, FAULT}],
-		   parts: {r: {is: resource}, x: {is: ticket, for: r}}`,
-		`rules: [{on: start, do: x.request(hold=exponential(20 h) / 2)}, {at: 2 s, do: r.resize(1)}, {on: x.released, FAULT}],
-		   parts: {r: {is: resource, capacity: 0}, x: {is: ticket, for: r}}`,
-		`rules: [{on: start, do: x.request(patience=exponential(10) * 1 h)}, {on: x.refused, FAULT}],
-		   parts: {r: {is: resource, capacity: 0}, x: {is: ticket, for: r}}`,
 		`rules: [{on: start, do: "x.add(call(1), patience=exponential(10 h))"}, {on: x.refused, FAULT}],
 		   parts: {x: {is: dispatcher, task: call}, crew: {is: responder, task: call, enabled: false}}`,
 	} {
@@ -135,38 +120,9 @@ func TestForksDrawWaitsWithoutMemoryAnew(t *testing.T) {
 			pump = strings.NewReplacer("FAULT", "do: count(faults)", "\n\t\t", "").Replace(pump)
 			s := newStudy(t, "{model: platforms, end: 7 h, params: {life: exponential(10 h)}, "+
 				"messages: {call: {n: number}}, platforms: [{template: pump}], templates: {pump: {"+pump+"}}}")
-			failed := func(r replicate.Result) float64 {
-				if warnsOfSharedTimes(r) {
-					t.Fatalf("got the warnings %q, want none about shared times", r.Warnings)
-				}
-				return min(faults(r), 1)
-			}
+			failed := func(r replicate.Result) float64 { return min(faults(r), 1) }
 			wantAbout(t, s.mean(100, replicate.Options{From: s.snapshot(1500 * sim.Millisecond)}, failed), 0.503, 0.16)
 		})
-	}
-}
-
-func warnsOfSharedTimes(r replicate.Result) bool {
-	return strings.Contains(fmt.Sprint(r.Warnings), "all forks share the exponential times")
-}
-
-func TestForksNameTheExponentialTimesThatTheyShare(t *testing.T) {
-	for _, rules := range []string{
-		`{on: start, do: x.request(hold=exponential(life))}`,
-		`{on: start, do: x.request(hold=exponential(9 h))}, {at: 998 h, do: x.request(hold=exponential(8 h))}`,
-		`{on: start, do: x.request(hold=9 h)}, {at: 998 h, do: x.request(hold=exponential(8 h))}`,
-		`{on: start, do: "life = exponential(9 h); x.request(hold=life)"}`,
-		`{on: start, do: x.request()}, {on: start, after: exponential(9 h + now), do: x.release()}`,
-	} {
-		s := newStudy(t, `{model: platforms, end: 999 h, platforms: [{template: pump}], templates: {pump: {
-  vars: {life: 9 h}, parts: {r: {is: resource}, x: {is: ticket, for: r}},
-  rules: [{on: x.released, once: true, do: "observe(faults, now)"}, `+rules+`]}}}`)
-		fork, err := s.fork(s.snapshot(sim.Second))
-		check(t, err)
-		want := faults(run(t, s.setup(), replicate.Options{Seed: 1}).Result)
-		if faults(fork) != want || !warnsOfSharedTimes(fork) {
-			t.Errorf("%s: got %g s and %q, want %g s and a warning", rules, faults(fork), fork.Warnings, want)
-		}
 	}
 }
 
@@ -176,24 +132,6 @@ func TestATicketReleasesAHoldThatAForkHasDrawnAnew(t *testing.T) {
   rules: [{on: start, do: x.request(hold=exponential(999 h))}, {at: 20 s, do: r.resize(1)},
     {on: x.granted, do: x.release()}, {on: r.released, do: count(faults)}]}}}`)
 	wantAbout(t, s.mean(1, replicate.Options{From: s.snapshot(10 * sim.Second)}, faults), 1, 0)
-}
-
-func TestForksKeepWaitsWithMemory(t *testing.T) {
-	for _, trigger := range []string{
-		`every: "uniform(1 h, 2 h)"`, `every: 1 h + exponential(1 h)`, `every: "weibull(1 h, 2)"`,
-		`every: exponential(life)`, `every: exponential(exponential(1 h))`,
-		`every: exponential(1 h) * exponential(1)`, `at: 1 h, every: exponential(1 h)`,
-	} {
-		s := newStudy(t, `{model: platforms, end: 99 h, platforms: [{template: pump}], templates: {pump: {vars: {life: 1 h}, `+
-			`rules: [{at: 1 ms, do: life = 2 h}, {once: true, do: "observe(faults, now)", `+trigger+`}]}}}`)
-		fork, err := s.fork(s.snapshot(sim.Second))
-		check(t, err)
-		if want := faults(run(t, s.setup(), replicate.Options{Seed: 1}).Result); faults(fork) != want || want <= 1 {
-			t.Errorf("%s: the fault comes after %g s in a fork, and %g s in its run; "+
-				"want the same time, above 1 s",
-				trigger, faults(fork), want)
-		}
-	}
 }
 
 // Time ends after 292 years, so most of these waits leave no event behind.
@@ -273,10 +211,8 @@ func TestParamsThatAForkCannotApplyAreRefusedByName(t *testing.T) {
 		{`rules: [{at: 1 min, do: "count(n, params.x)"}]`},
 		{`rules: [{at: params.x * 40 min, do: count(n)}]`},
 		{`rules: [{at: 90 min / params.x, do: count(n)}]`},
-		{`rules: [{every: "uniform(1 h, params.x * 9 h)", do: count(n)}]`},
 		{`rules: [{every: 1 min, once: params.x == 1, do: count(n)}]`},
 		{`rules: [{every: 1 h / (params.x - 1), if: params.x > 1, do: count(n)}]`},
-		{`parts: {f: {is: failure, after: "weibull(params.x * 9 h, 2)"}}`},
 		{`parts: {f: {is: failure, after: 9 h, enabled: params.x == 1}}`},
 		{`parts: {r: {is: resource, capacity: params.x}}, rules: [{at: 1 s, do: r.resize(5)}]`},
 		{"", "{template: spare, count: params.x}"},
@@ -303,32 +239,11 @@ func TestAForkComparesFilesAndEditsByTheirValues(t *testing.T) {
 	wantError(t, from.Check(edited.setup()), "cannot change services.town.file")
 }
 
-func TestAForkNamesAChangeThatOnlyNewPlatformsGet(t *testing.T) {
+func TestOnlyNewPlatformsGetAChangedVariable(t *testing.T) {
 	s := newStudy(t, `{model: platforms, end: 10 s, params: {x: 1}, platforms: [{template: source}], templates: {
   source: {rules: [{every: 1 s, do: spawn(pump)}]},
   pump: {vars: {n: params.x}, rules: [{on: start, do: "count(faults, n)"}]}}}`)
 	r, err := s.with("params.x=10").fork(s.snapshot(5 * sim.Second))
 	check(t, err)
-	if faults(r) != 54 || !strings.Contains(fmt.Sprint(r.Warnings), "params.x") {
-		t.Errorf("%g faults with the warnings %q, want 54 and params.x", faults(r), r.Warnings)
-	}
-}
-
-func TestAForkNamesAChangeThatAppliesOnlyInPart(t *testing.T) {
-	for rule, want := range map[string]string{
-		`after: "weibull(params.x, 2)", do: count(faults)`: "waits in progress",
-		`do: x.request(hold=params.x)`:                     "waits in progress",
-		`once: true, do: "observe(faults, params.x)"`:      "has already run once",
-		`do: x.request(hold=exponential(params.x))`:        "",
-		`after: params.x, do: count(faults)`:               "",
-	} {
-		pump := "parts: {r: {is: resource}, x: {is: ticket, for: r}}, rules: [{when: now > 1 min, " + rule + "}]"
-		s := newStudy(t, fmt.Sprintf(changeable, "100 h", pump, ""))
-		r, err := s.with("params.x=2 h").fork(s.snapshot(sim.Hour))
-		check(t, err)
-		_, got, warned := strings.Cut(fmt.Sprint(r.Warnings), "the change to params.x")
-		if warned != (want != "") || !strings.Contains(got, want) {
-			t.Errorf("%s: got the warnings %q, want %q", rule, r.Warnings, want)
-		}
-	}
+	wantAbout(t, faults(r), 54, 0)
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/host"
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/sim"
@@ -104,32 +103,12 @@ func (s *splitter) child(ctx context.Context, parent path, seed uint64, level fl
 	}
 	if !s.forked {
 		s.forked = true
-		if s.shared, err = sharedByTrials(p, sim.Time(s.Split.Every)); err != nil {
-			return path{}, err
-		}
+		s.shared = sharedWaits(p, "when a trial of the splitting reaches a level")
 		if err := refusal(p, s.shared); err != nil {
 			return path{}, err
 		}
 	}
 	return s.extend(ctx, p, parent, seed, level)
-}
-
-// sharedByTrials returns the findings about the draws that the forks of a trial have in common.
-// earliest is the first time at which a trial can be forked.
-func sharedByTrials(p *sim.Program, earliest sim.Time) ([]string, error) {
-	planner := p.Fork.Planner
-	if planner == nil {
-		return sharedWaits(p, "when a trial of the splitting reaches a level"), nil
-	}
-	unchanged, err := planner.Plan(planner, earliest)
-	var findings []string
-	// A few shared draws can decide whether any trial reaches the next level.
-	for _, line := range unchanged.Warnings {
-		findings = append(findings, warning.Markf(warning.Refused, "sweep.split",
-			"sweep.split: %s; for a time that the trials are meant to share, write MEAN * exponential(1), "+
-				"which has the same distribution", warning.Read(line).Text))
-	}
-	return findings, err
 }
 
 // extend runs a copy of a path until it has reached the level or its end.

@@ -96,7 +96,7 @@ func TestSplittingSeesExactlyTheRun(t *testing.T) {
 
 func TestSplittingRefusesTheDrawsThatItsTrialsWouldShare(t *testing.T) {
 	const pump = `{model: platforms, end: 5 s, platforms: [{template: pump}],
-  templates: {pump: {rules: [{every: 1 s, do: count(ticks)}, {every: "%s", do: count(faults)}]}}}`
+  templates: {pump: {vars: {life: exponential(1 h)}, rules: [{every: 1 s, do: count(ticks)}, {every: "%s", do: count(faults)}]}}}`
 	const unforkable = "{model: clocks, params: {quirk: unforkable}}"
 	for _, c := range []struct {
 		scenario string
@@ -107,8 +107,8 @@ func TestSplittingRefusesTheDrawsThatItsTrialsWouldShare(t *testing.T) {
 		{unforkable, levels("ticks", 2, 3), ""}, // no trial is forked
 		{clocks, levels("ticks", 2, 1, 2, 3), ""},
 		{"{model: queue, end: 10 s, params: {transit: 0 s}}", levels("in_system", 2, 1, 2), ""},
-		{fmt.Sprintf(pump, "1 min + exponential(1 h)"), levels("ticks", 2, 1, 2), "MEAN * exponential(1)"},
-		{fmt.Sprintf(pump, "1 min + 1 h * exponential(1)"), levels("ticks", 2, 1, 2), ""},
+		{fmt.Sprintf(pump, "life"), levels("ticks", 2, 1, 2), "kept in life"},
+		{fmt.Sprintf(pump, "1 min + exponential(life)"), levels("ticks", 2, 1, 2), ""},
 		{fmt.Sprintf(pump, "exponential(1 h)"), levels("ticks", 2, 1, 2), ""},
 	} {
 		got, err := replicate.Run(t.Context(), load(t, c.scenario), replicate.Options{Split: c.split})

@@ -231,14 +231,13 @@ func (f *failure) declareForks() {
 	moveWhile := func(down bool) func(*platform.Platform, platform.Retime) {
 		return func(p *platform.Platform, to platform.Retime) {
 			state := f.state.Of(p)
-			if state.Down != down {
-				return
+			switch {
+			case state.Down != down:
+			case state.Next != (sim.Ref{}):
+				f.await(p, to(state.Next.At).Sub(p.Now()))
+			default:
+				f.await(p, to.Paused(p, state.Left))
 			}
-			due := p.Now().Add(state.Left)
-			if state.Next != (sim.Ref{}) {
-				due = state.Next.At
-			}
-			f.await(p, to(due).Sub(p.Now()))
 		}
 	}
 	f.slot.Retimes("after", f.set.After, moveWhile(false))

@@ -341,6 +341,9 @@ func (e *effector) declareForks() {
 	if e.Gives.Given() {
 		e.slot.Adjustable("gives")
 	}
+	if _, isFixed := e.Takes.Fixed(); !isFixed {
+		e.slot.Retimes("takes", e.Takes, e.retimeUse)
+	}
 	e.slot.Retimes("every", e.Every, func(p *platform.Platform, to platform.Retime) {
 		if e.slot.Working(p) {
 			builtin.Retime(p, e.repeat, e.next.Of(p), to)

@@ -305,3 +305,19 @@ func (e *effector) finish(p *platform.Platform, r receipt) {
 	e.done.Raise(p, done)
 	e.waits.finish(p, useEnd{effectDone: done})
 }
+
+// retimeUse moves the end of a use that has not struck yet.
+func (e *effector) retimeUse(p *platform.Platform, to platform.Retime) {
+	s, stroke := e.state.Of(p), 2*p.World().Lookahead()
+	if s.Until == sim.Never {
+		return
+	}
+	switch s.Stage {
+	case useClaiming, useCommanded: // The answer to its claim may take two more lookaheads.
+		s.Until = max(to(s.Until), min(s.Until, p.Now().Add(2*stroke)))
+	case useWorking:
+		at := to(s.Until - sim.Time(stroke))
+		s.Until = at.Add(stroke)
+		platform.Reschedule(p, e.due, &s.Due, at)
+	}
+}

@@ -150,7 +150,6 @@ func MoverPart() platform.Part {
 }
 
 func installMover(slot *platform.Slot, set *moverSettings) {
-	slot.Adjustable("pause")
 	m := &mover{slot: slot, set: set, Geometry: kinematics.GeometryOf(slot.World()),
 		state:    platform.DefineState[moverState](slot),
 		arrived:  platform.DefineSignal[moverArrival](slot, "arrived", "it has reached its destination or target, or the end of its route or pattern"),
@@ -198,6 +197,7 @@ func installMover(slot *platform.Slot, set *moverSettings) {
 	slot.OnSwitch(func(p *platform.Platform, _ bool) { m.steer(p) })
 	m.followSettings()
 	slot.Draw(m.figures)
+	m.declareForks()
 }
 
 func (m *mover) followSettings() {

@@ -236,6 +236,7 @@ func (b *buffer) receive(p *platform.Platform, e errand, item *platform.Message,
 		}
 		return
 	}
+	e.Patience = b.stocking.porters[e.By.Porter].patience[e.Direction].Received(p, e.By.ID, e.Patience)
 	w := waitingErrand{Errand: e, Since: p.Now()}
 	if item != nil {
 		w.Item = *item

@@ -103,6 +103,8 @@ func stockingOf(slot *platform.Slot) *stocking {
 
 type porter struct {
 	*porterSettings
+	// patience is nil for a direction whose patience is never random.
+	patience [2]*platform.Redraw
 	slot     *platform.Slot
 	state    platform.State[porterState]
 	stocking *stocking

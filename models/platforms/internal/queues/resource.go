@@ -237,8 +237,11 @@ func (r *resource) receive(p *platform.Platform, m *ticketMessage) {
 	case m.Ends:
 		r.withdraw(p, m.Loan)
 	case r.canFit(p, m.Loan.Amount):
+		t := r.lending.tickets[m.Loan.Ticket]
+		m.Loan.Hold = t.hold.Received(p, m.Loan.User, m.Loan.Hold)
+		m.Terms.Patience = t.patience.Received(p, m.Loan.User, m.Terms.Patience)
 		r.line.add(p, m.Loan, m.Terms)
-		r.lending.tickets[m.Loan.Ticket].change.Made(p, m.Loan.User)
+		t.change.Made(p, m.Loan.User)
 	default:
 		r.line.series.refused.write(p, 1)
 		r.tell(p, refused, &m.Loan, resourceNews{Reason: r.tooMuch})

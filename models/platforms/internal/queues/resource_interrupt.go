@@ -117,7 +117,9 @@ func (in *interrupter) started(p *platform.Platform, j job[loan], number int) {
 func (in *interrupter) ended(p *platform.Platform, l loan) {
 	own := in.own.Of(p)
 	wasLong := len(own.Begun) >= longList
-	own.Begun = in.list.remove(p, own.Begun, in.list.find(p, own.Begun, l.id()))
+	at := in.list.find(p, own.Begun, l.id())
+	in.lending.tickets[l.Ticket].hold.Ended(p, own.Begun[at].Job.Arrival)
+	own.Begun = in.list.remove(p, own.Begun, at)
 	if wasLong && len(own.Begun) < longList {
 		sim.ForgetMemo(p.Context(), in)
 	}
@@ -226,6 +228,10 @@ func (in *interrupter) interrupt(
 	j.Deadline = sim.Never
 	if manner == resumeHold && h.End != (sim.Ref{}) {
 		j.What.Hold = h.End.At.Sub(p.Now())
+	}
+	if manner == restartHold {
+		lasted := b.Job.What.Hold - h.Loan.Hold + p.Now().Sub(h.Since)
+		in.lending.tickets[h.Loan.Ticket].hold.Outlasted(p, j.Arrival, lasted)
 	}
 	in.line.insert(p, &j)
 	in.countPaused(p, 1)

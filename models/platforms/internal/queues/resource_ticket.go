@@ -94,6 +94,8 @@ type ticket struct {
 	work *untimedWork
 	// change is what a request does to the resource.
 	change *platform.LateChange
+	// hold and patience are nil unless some request draws that time.
+	hold, patience *platform.Redraw
 	// check finds out whether a request has reached its resource.
 	check sim.Event[sim.None]
 	// gone and cancelled are reasons for which a request fails.

@@ -37,6 +37,8 @@ type tool struct {
 	interrupted        platform.Signal[toolStop]
 	byShift, byFailure platform.Text
 	busy               lineSeries
+	// takes is nil unless the time of some work is random.
+	takes *platform.Redraw
 	// unawaited is nil unless a process gives work that no script follows.
 	unawaited *platform.Unawaited
 }
@@ -121,6 +123,7 @@ func (t *tool) work(p *platform.Platform, a toolWork) {
 		p.Decline("%s: %s has not finished its piece: go on in a rule on done, or cancel it first",
 			t.slot.Setting("is").Where(), t.slot)
 	default:
+		t.takes.Ended(p, 0)
 		*state = toolState{Whole: a.Takes, Left: a.Takes, Loaded: true, Open: state.Open}
 		t.update(p)
 	}
@@ -148,6 +151,8 @@ func (t *tool) interrupt(p *platform.Platform, manner string, reason platform.Te
 	state.Left = state.Whole
 	if manner == resumeHold {
 		state.Left = state.End.At.Sub(p.Now())
+	} else {
+		t.takes.Outlasted(p, 0, state.Whole-state.End.At.Sub(p.Now()))
 	}
 	t.stop(p)
 	t.interrupted.Raise(p, toolStop{reason})

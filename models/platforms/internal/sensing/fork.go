@@ -17,25 +17,29 @@ func (s *sensor) declareForks() {
 	if _, fixed := s.Range.Fixed(); fixed { // see rangeOf
 		s.slot.Adjustable("range")
 	}
-	// A pending first scan cannot be told from a later scan, so scans can be retimed only if the
-	// first scan has no delay.
-	if _, latest := s.First.Range(); latest > 0 {
+	if _, isFixed := s.First.Fixed(); !isFixed {
+		s.slot.Retimes("first", s.First, s.retimeScan)
+	}
+	// Only a random period has a record that tells its scan from a first scan with a delay.
+	_, latest := s.First.Range()
+	if _, isFixed := s.Every.Fixed(); !isFixed || latest == 0 {
+		s.slot.Retimes("every", s.Every, s.retimeScan)
+	}
+}
+
+func (s *sensor) retimeScan(p *platform.Platform, to platform.Retime) {
+	if !s.state.Of(p).Scanning {
 		return
 	}
-	s.slot.Retimes("every", s.Every, func(p *platform.Platform, to platform.Retime) {
-		if !s.state.Of(p).Scanning {
-			return
-		}
-		if s.turns != nil {
-			s.turns.Start(p, to(s.turns.Due(p)).Sub(p.Now()))
-			return
-		}
-		due := sim.Never
-		for _, was := range s.scan.Withdraw(p.Context()) {
-			due = was.At
-		}
-		s.scan.ScheduleAt(p.Context(), to(due), sim.None{})
-	})
+	if s.turns != nil {
+		s.turns.Start(p, to(s.turns.Due(p)).Sub(p.Now()))
+		return
+	}
+	due := sim.Never
+	for _, was := range s.scan.Withdraw(p.Context()) {
+		due = was.At
+	}
+	s.scan.ScheduleAt(p.Context(), to(due), sim.None{})
 }
 
 // budgetSettings lists the settings of radars and radios that only decide whether a signal is

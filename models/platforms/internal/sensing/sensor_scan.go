@@ -58,6 +58,7 @@ func (s *sensor) startScans(p *platform.Platform) {
 	readFirst := s.period.Length
 	if s.First.Given() {
 		readFirst = s.First.Duration
+		s.Every.Ended(p)
 	}
 	state.Scanning = true
 	if s.turns != nil {
@@ -69,6 +70,7 @@ func (s *sensor) startScans(p *platform.Platform) {
 
 // awaitScan schedules the scan after one period, and returns that period.
 func (s *sensor) awaitScan(p *platform.Platform) sim.Duration {
+	s.First.Ended(p)
 	period := max(s.period.Length(p), 1)
 	if s.turns != nil {
 		s.turns.Schedule(p, period)
