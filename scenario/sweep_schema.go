@@ -15,7 +15,7 @@ type (
 		Points       int          `min:"1" max:"100000000" doc:"Size of a latin or sobol design; blocks of saltelli; paths of morris"`
 		Common       bool         `doc:"Use the same seeds at every point; default true for a grid or a table, and otherwise false."`
 		Antithetic   bool         `doc:"Run replications in antithetic pairs."`
-		Fewest       int          `min:"2" max:"1000000000" doc:"Minimum runs per point with until or choose; default 30, or 10 with choose"`
+		Fewest       int          `min:"2" max:"1000000000" doc:"Minimum runs per point with until or choose; default 30, or 6 with choose"`
 		Most         int          `min:"2" max:"1000000000" doc:"Maximum runs per point with until or choose; default 100000, or 10000 with choose"`
 		Round        int          `min:"1" max:"1000000000" doc:"Runs between checks of precision; default 100"`
 		Confidence   float64      `above:"0" doc:"Level of the intervals shown, such as 0.95"`
