@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sweep/internal/selection"
-	"github.com/simnode/simnode/usage"
 )
 
 // A choice gives every alternative its fewest runs. In each round after that, the alternatives that
@@ -21,6 +19,15 @@ type choiceCourse struct {
 	rounds int
 	// due is the number of runs that there will be after the present round.
 	due int
+	// runs has that number for each point.
+	runs []int
+}
+
+func (c *choiceCourse) verdict(point int) selection.Verdict {
+	if c.procedure == nil {
+		return selection.Verdict{Status: selection.Undecided}
+	}
+	return c.procedure.Verdict(point)
 }
 
 // isChoosing reports whether the drive follows the rounds of a choice. A part lacks the rows of the
@@ -28,19 +35,23 @@ type choiceCourse struct {
 func (d *Drive) isChoosing() bool { return d.Sweep.Choose != nil && d.Part.Of == 0 }
 
 // runChoice runs rounds until no alternative is open, or those that are have had their most runs.
+// All points stay active until then, since one that is beaten may be opened again.
 func (d *Drive) runChoice(ctx context.Context) error {
 	s := d.Sweep
 	open := d.beginChoice()
-	for from, to := 0, s.Fewest; len(open) > 0 && from < s.Most; from, to = to, s.endOfRoundAfter(to) {
+	for from, to := 0, s.Fewest; from < s.Most; to = s.endOfRoundAfter(from) {
 		if err := d.runReplications(ctx, open, from, to); err != nil {
 			return err
 		}
-		if err := d.judge(to); err != nil {
+		if err := d.judge(); err != nil {
 			return err
 		}
-		open = d.choice.procedure.Open()
+		if open = d.choice.procedure.Open(); len(open) == 0 {
+			break
+		}
+		from = d.choice.runs[open[0]]
 	}
-	return nil
+	return d.finishChoice()
 }
 
 // endOfRoundAfter returns how many runs the open alternatives have after the round that follows n.
@@ -53,6 +64,7 @@ func (s *Sweep) endOfRoundAfter(n int) int {
 func (d *Drive) beginChoice() (points []int) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	d.choice.runs = make([]int, len(d.counts))
 	for point := range d.counts {
 		t := d.Sweep.newTally()
 		t.choice = d.Sweep.newChoiceValues()
@@ -66,6 +78,9 @@ func (d *Drive) beginChoice() (points []int) {
 func (d *Drive) runReplications(ctx context.Context, points []int, from, to int) error {
 	d.mu.Lock()
 	d.choice.due += len(points) * (to - from)
+	for _, point := range points {
+		d.choice.runs[point] = to
+	}
 	d.mu.Unlock()
 	return d.inParallel(ctx, len(points), func(ctx context.Context, i int) error {
 		step := d.Sweep.rowsAtOnce()
@@ -78,31 +93,30 @@ func (d *Drive) runReplications(ctx context.Context, points []int, from, to int)
 	})
 }
 
-// judge ends a round, after which the open alternatives have n runs. It finishes the points that are
-// decided, and all others too if n is the most.
-func (d *Drive) judge(n int) error {
+// judge ends a round.
+func (d *Drive) judge() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	s := d.Sweep
 	if d.choice.procedure == nil {
-		goal, err := s.choiceGoal(d.firstUnits())
+		goal, err := d.Sweep.choiceGoal(d.firstUnits(), d.scaleOf)
 		if err != nil {
 			return err
 		}
 		d.choice.procedure = selection.New(goal, len(d.counts))
 	}
-	procedure := d.choice.procedure
-	judged := procedure.Undecided()
 	observed := make([]selection.Observed, len(d.counts))
-	for _, point := range judged {
+	for point := range observed {
 		observed[point] = d.active[point].observedForChoice()
 	}
-	procedure.Judge(observed)
+	d.choice.procedure.Judge(observed)
 	d.choice.rounds++
-	for _, point := range judged {
-		if procedure.Verdict(point).Status == selection.Undecided && n < s.Most {
-			continue
-		}
+	return nil
+}
+
+func (d *Drive) finishChoice() error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for point := range d.counts {
 		t := d.active[point]
 		delete(d.active, point)
 		d.finished++
@@ -113,49 +127,10 @@ func (d *Drive) judge(n int) error {
 	return nil
 }
 
-// firstUnits returns Row.Units of the first point that has any. All points must be active, and d.mu
-// must be held.
-func (d *Drive) firstUnits() map[string]string {
-	for point := range d.counts {
-		if units := d.active[point].units; units != nil {
-			return units
-		}
-	}
-	return nil
-}
-
-// choiceGoal converts the amounts of the choice to the units of their outputs. units is Row.Units.
-func (s *Sweep) choiceGoal(units map[string]string) (selection.Goal, error) {
-	var problem error
-	convert := func(a scenario.Amount, output string) float64 {
-		x, err := a.In((&tally{sweep: s, units: units}).unitOf(output))
-		if problem == nil && err != nil {
-			problem = usage.Errorf("%s: %v", s.Spec.Name, err)
-		}
-		return x
-	}
-	c := s.Choose
-	goal := selection.Goal{Maximize: c.Maximize, Within: convert(c.Within, c.Output), Confidence: s.Confidence}
-	for _, l := range c.Limits {
-		limit := selection.Limit{AtLeast: l.AtLeast, Bound: convert(l.Bound, l.Output), Within: convert(l.Within, l.Output)}
-		goal.Limits = append(goal.Limits, limit)
-	}
-	return goal, problem
-}
-
 // describesPoint reports whether the row of a replication has Units, Own and Fixed. A choice cannot
 // do without the units, and with common seeds the first run may fail at every point.
 func (s *Sweep) describesPoint(replication int) bool {
 	return replication == 0 || (s.Choose != nil && replication < s.Fewest)
-}
-
-// checkChoice refuses amounts in wrong units as soon as a row tells the units.
-func (s *Sweep) checkChoice(r Row) error {
-	if s.Choose == nil || r.Replication > 0 {
-		return nil
-	}
-	_, err := s.choiceGoal(r.Units)
-	return err
 }
 
 // choiceValues holds what the runs of a point have given for the outputs of a choice.

@@ -107,10 +107,7 @@ func (w *writer) newChoice() *Choice {
 }
 
 func (w *writer) alternative(point int) Alternative {
-	verdict := selection.Verdict{Status: selection.Undecided}
-	if procedure := w.choice.procedure; procedure != nil {
-		verdict = procedure.Verdict(point)
-	}
+	verdict := w.choice.verdict(point)
 	a := Alternative{Point: point, Status: string(verdict.Status), Runs: int(w.counts[point])}
 	switch verdict.Status {
 	case selection.Beaten:

@@ -72,6 +72,9 @@ func (b *decisionBuilder) markChoice(row *DecisionRow, index int) {
 		cell.Mark = chosenMark
 	case selection.Beaten:
 		cell.Mark = beatenMark
+		if b.tiesWithChosen(index) {
+			cell.Verdict = "in a tie " + cell.Verdict
+		}
 	case selection.BreaksLimit:
 		cell.Mark = brokenMark
 	case selection.Undecided:
@@ -79,6 +82,17 @@ func (b *decisionBuilder) markChoice(row *DecisionRow, index int) {
 	case selection.NoValue:
 		cell.Verdict = "left out " + cell.Verdict
 	}
+}
+
+// tiesWithChosen reports whether an alternative is beaten although it has the mean of the chosen one.
+func (b *decisionBuilder) tiesWithChosen(index int) bool {
+	c := b.Choice
+	if c.Point == nil || !c.Alternatives[index].is(selection.Beaten) {
+		return false
+	}
+	chosen, _ := b.indexOf(*c.Point)
+	best := b.mean(c.Output, chosen)
+	return math.Abs(b.mean(c.Output, index)-best) <= roundingShare*math.Abs(best)
 }
 
 // aboutChoice is the note that says how a choice was made, and what its intervals are worth.
@@ -121,6 +135,10 @@ func (s *display) concludeChoice() string {
 		index, _ := c.indexOf(*choice.Point)
 		claim = fmt.Sprintf("Choose %s, with %s: at %s confidence, it has the %s to within %s%s",
 			c.name(index), c.value(choice.Output, index), c.level(), goal, choice.Within, c.amongThose())
+		claim += c.aboutTies()
+		for _, l := range choice.Limits {
+			c.restOn(l.Output)
+		}
 	case s.Partial:
 		claim = "More runs are needed for a choice, since the sweep has ended early"
 	case choice.Undecided > 0:
@@ -128,11 +146,30 @@ func (s *display) concludeChoice() string {
 		claim = fmt.Sprintf("More runs are needed to find the %s%s: %s undecided after %s", goal, c.amongThose(),
 			areCounted(choice.Undecided), wording.Counted(longest.Runs, "run"))
 	case choice.count(selection.BreaksLimit) > 0:
-		claim = "No alternative" + c.withValue() + " keeps " + c.limits()
+		claim = fmt.Sprintf("No alternative was chosen: at %s confidence, none%s keeps %s",
+			c.level(), c.withValue(), c.limits("with %s to spare"))
 	default:
 		claim = c.lacksValues(strings.Join(c.choiceOutputs(), " and "))
 	}
 	return claim + c.doubts() + "."
+}
+
+// aboutTies names the first alternative that ties with the chosen one, or returns "".
+func (c *concluder) aboutTies() string {
+	var tied []int
+	for index := range c.Choice.Alternatives {
+		if c.tiesWithChosen(index) {
+			tied = append(tied, index)
+		}
+	}
+	if len(tied) == 0 {
+		return ""
+	}
+	text := fmt.Sprintf("; it is tied in %s with %s", c.title(c.Choice.Output), c.name(tied[0]))
+	if len(tied) > 1 {
+		text += " and " + wording.Counted(len(tied)-1, "other")
+	}
+	return text
 }
 
 func areCounted(alternatives int) string {
@@ -154,7 +191,7 @@ func (c *concluder) choiceOutputs() []string {
 func (c *concluder) amongThose() string {
 	text := c.withValue()
 	if len(c.Choice.Limits) > 0 {
-		text += " that keep " + c.limits()
+		text += " that keep " + c.limits("(give or take %s)")
 	}
 	if text == "" {
 		return ""
@@ -169,15 +206,16 @@ func (c *concluder) withValue() string {
 	return " with a value"
 }
 
-// limits returns a text such as "Wait at most 5 min and Served at least 95 %".
-func (c *concluder) limits() string {
+// limits returns a text such as "Wait at most 5 min and Served at least 95 %". Each limit is
+// followed by its within, in the format tolerance.
+func (c *concluder) limits(tolerance string) string {
 	var list []string
 	for _, l := range c.Choice.Limits {
 		bound := " at most " + l.AtMost
 		if l.AtMost == "" {
 			bound = " at least " + l.AtLeast
 		}
-		list = append(list, c.title(l.Output)+bound)
+		list = append(list, c.title(l.Output)+bound+" "+fmt.Sprintf(tolerance, l.Within))
 	}
 	return strings.Join(list, " and ")
 }

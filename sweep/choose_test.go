@@ -135,6 +135,22 @@ func TestStoppedChoiceChoosesNothingAndResumes(t *testing.T) {
 	sameChoice(t, s, "after three stops", out, want)
 }
 
+func TestChoiceOnLeakingModelIsThatOfFreshProcesses(t *testing.T) {
+	const section = "vary: {params.deaths: [1, 2, 3]}, fewest: 2, most: 4, choose: {maximize: deaths, within: 0.5}"
+	for _, leak := range []string{"cache", "result"}[:tier.Sizes(1, 2, 2)] {
+		s := diceSweep(t, section, "model=leaky", "params.leak="+leak)
+		got, want := leakCase{workers: 1}.complete(t, s, t.TempDir()), inFreshModels(t, s)
+		for i, p := range want.Points {
+			if mean := got.Points[i].Outputs["deaths"].Mean; got.Points[i].N != p.N || mean != p.Outputs["deaths"].Mean {
+				t.Errorf("%s: point %d has %v deaths in %d runs", leak, i, mean, got.Points[i].N)
+			}
+		}
+		if statuses(got) != statuses(want) || got.Choice.Rounds != want.Choice.Rounds {
+			t.Errorf("%s: got %+v, want %+v", leak, got.Choice, want.Choice)
+		}
+	}
+}
+
 // madeUpShop fills the rows of a shop whose cost is 10, 20 or 30, and whose wait is about 180, 120 or 60 s.
 func madeUpShop(r *Row) {
 	noise := rand.New(rand.NewPCG(uint64(r.Point), uint64(r.Replication))).NormFloat64()
@@ -152,6 +168,22 @@ func TestChoiceSaysWhatBecameOfEachAlternative(t *testing.T) {
 			r.Outputs["cost"] = nil
 		}
 	}
+	loseSome := func(r *Row) {
+		if r.Fixed = nil; r.Point == 0 && r.Replication%2 == 1 {
+			r.Outputs["cost"] = nil
+		}
+	}
+	tie := func(r *Row) { r.Outputs["cost"] = 10 * float64(max(r.Point, 1)) }
+	// The first runs of the cheapest shop look harmless.
+	lateLoss := func(output string) func(*Row) {
+		return func(r *Row) {
+			r.Fixed = nil
+			r.Outputs["cost"] = r.Outputs["cost"].(float64) + float64(r.Replication%7*(r.Point+1))/100
+			if r.Point == 0 && r.Replication%20 == 19 {
+				r.Outputs[output] = r.Outputs[output].(float64) + 1000
+			}
+		}
+	}
 	endless := func(r *Row) {
 		if r.Point == 0 {
 			r.Outputs["wait"] = nil
@@ -164,12 +196,17 @@ func TestChoiceSaysWhatBecameOfEachAlternative(t *testing.T) {
 		want, conclusion string
 	}{
 		{"", nil, "chosen, beaten, beaten", "at 95 % confidence, it has the lowest cost to within 1."},
-		{"wait: {at_most: 2.5 min, within: 5 s}", nil, "breaks_limit wait, chosen, beaten", "among those that keep wait at most 2.5 min."},
+		{"wait: {at_most: 2.5 min, within: 5 s}", nil, "breaks_limit wait, chosen, beaten", "among those that keep wait at most 2.5 min (give or take 5 s)."},
 		{"served: {at_least: 95 %, within: 1 %}", nil, "breaks_limit served, breaks_limit served, chosen", "served at least 95 %"},
 		{"late: {at_most: 10 %, within: 5 %}", nil, "breaks_limit late, chosen, beaten", "with 20"},
 		{"cost: {at_least: 20, at_most: 20, within: 1}", nil, "breaks_limit cost, chosen, breaks_limit cost", "with 20"},
-		{"wait: {at_most: 30 s, within: 5 s}", nil, "breaks_limit wait, breaks_limit wait, breaks_limit wait", "No alternative keeps wait at most 30 s."},
+		{"wait: {at_most: 30 s, within: 5 s}", nil, "breaks_limit wait, breaks_limit wait, breaks_limit wait",
+			"at 95 % confidence, none keeps wait at most 30 s with 5 s to spare."},
 		{"wait: {at_most: 1 h, within: 5 s}", endless, "breaks_limit wait, chosen, beaten", "with 20"},
+		{"", loseSome, "chosen, beaten, beaten", "may mislead, since “mean = 1” has no value of cost in "},
+		{"", tie, "chosen, beaten, beaten", "; it is tied in cost with “mean = 2”."},
+		{"", lateLoss("cost"), "beaten, chosen, beaten", "Choose “mean = 2”"},
+		{"wait: {at_most: 200 s, within: 10 s}", lateLoss("wait"), "breaks_limit wait, chosen, beaten", "Choose “mean = 2”"},
 		{"", lose, "no_value, chosen, beaten", "among those with a value."},
 		{"", func(r *Row) { r.Error = "broken" }, "no_value, no_value, no_value", "No alternative has a value of cost"},
 	} {
@@ -205,25 +242,31 @@ func TestChoiceAmongManyListsTheChosenFirst(t *testing.T) {
 func TestBadChoiceIsRefused(t *testing.T) {
 	const good = threeDice + "choose: {minimize: cost, within: 1}"
 	for set, want := range map[string]string{
-		"sweep.choose.within=null":                                    "within is missing",
-		"sweep.choose.within=0":                                       "expected more than 0",
-		"sweep.choose.within=-2":                                      "expected more than 0",
-		"sweep.choose.within=1e-999":                                  "too small",
-		"sweep.choose.within=2 min":                                   "write it without a unit",
-		"sweep.choose.maximize=wait":                                  "exactly one of",
-		"sweep.choose.minimize=cots":                                  `no output "cots"`,
-		"sweep.choose.limits=[wait]":                                  "expected a mapping",
-		"sweep.choose.limits.wait.within=1 s":                         "expected at_most or at_least",
-		"sweep.choose.limits.series.a.mean.at_most=1 s":               "limits.series.a.mean: within is missing",
-		"sweep.choose.limits={wait: {at_most: 2, within: 1 s}}":       "has no unit",
-		"sweep.choose.limits={wait: {at_most: 2 km, within: 1 s}}":    "not a duration",
-		"sweep.choose.limits={served: {at_least: 0.95, within: 1 %}}": "has no unit",
-		"sweep.until={output: cost, relative: 0.1}":                   "cannot be combined with choose",
-		"sweep.baseline=0":                                            "cannot be combined with choose",
-		"sweep.round=10":                                              "no effect",
-		"sweep.most=200000":                                           "too many",
-		"sweep.vary.params.mean=[1]":                                  "only one point",
-		"sweep.vary.params.mean={from: 1, to: 2001, step: 1}":         "2001 alternatives are too many",
+		"sweep.choose.within=null":                                               "within is missing",
+		"sweep.choose.within=0":                                                  "expected more than 0",
+		"sweep.choose.within=-2":                                                 "expected more than 0",
+		"sweep.choose.within=1e-999":                                             "too small",
+		"sweep.choose.within=2 min":                                              "write it without a unit",
+		"sweep.choose.maximize=wait":                                             "exactly one of",
+		"sweep.choose.minimize=cots":                                             `no output "cots"`,
+		"sweep.choose.limits=[wait]":                                             "expected a mapping",
+		"sweep.choose.limits.wait.within=1 s":                                    "expected at_most or at_least",
+		"sweep.choose.limits.series.a.mean.at_most=1 s":                          "limits.series.a.mean: within is missing",
+		"sweep.choose.limits={wait: {at_most: 2, within: 1 s}}":                  "has no unit",
+		"sweep.choose.limits={wait: {at_most: 2 km, within: 1 s}}":               "not a duration",
+		"sweep.choose.limits={served: {at_least: 0.95, within: 1 %}}":            "has no unit",
+		"sweep.choose.within=5%":                                                 "cost is no share; within and limits are absolute",
+		"sweep.choose={minimize: wait, within: 5 %}":                             "wait is no share",
+		"sweep.choose={minimize: late, within: 5}":                               "such as 5 %",
+		"sweep.choose={minimize: late, within: 1}":                               "such as 1 %",
+		"sweep.choose.limits={late: {at_least: 80, within: 5 %}}":                "such as 80 %",
+		"sweep.choose.limits.wait={at_least: 2 min, at_most: 90 s, within: 1 s}": "2 min is more than at_most (90 s)",
+		"sweep.until={output: cost, relative: 0.1}":                              "cannot be combined with choose",
+		"sweep.baseline=0":                                                       "cannot be combined with choose",
+		"sweep.round=10":                                                         "no effect",
+		"sweep.most=200000":                                                      "too many",
+		"sweep.vary.params.mean=[1]":                                             "only one point",
+		"sweep.vary.params.mean={from: 1, to: 2001, step: 1}":                    "2001 alternatives are too many",
 	} {
 		s, err := loadDice(t, good, set)
 		if err == nil {

@@ -22,6 +22,8 @@ type concluder struct {
 	varied []factor
 	// named has the indexes of the points that the sentence has named so far.
 	named []int
+	// judged has the answers that the sentence rests on.
+	judged []string
 }
 
 // concludeAlternatives returns the conclusion of a sweep that has run all its alternatives alike.
@@ -55,8 +57,15 @@ func (c *concluder) name(index int) string {
 
 // value returns the mean of an answer at a point, with its unit.
 func (c *concluder) value(answer string, index int) string {
+	c.restOn(answer)
 	o := c.Points[index].Outputs[answer]
 	return c.formats[answer].text(o.Mean) + c.suffixOf(answer, o)
+}
+
+func (c *concluder) restOn(answer string) {
+	if !slices.Contains(c.judged, answer) {
+		c.judged = append(c.judged, answer)
+	}
 }
 
 // moreRuns returns the flag that gives more runs than a point has had.
@@ -145,6 +154,7 @@ func (c *concluder) aboutConflict(leader int) string {
 		contest := c.standings.contests[answer]
 		if contest != nil && !c.Points[leader].Outputs[answer].mayBeBest(c.better(answer)) {
 			other, _ := c.indexOf(contest.leader)
+			c.restOn(answer)
 			return fmt.Sprintf("; the answers pull apart, and %s leads in %s", c.name(other), c.title(answer))
 		}
 	}
@@ -221,7 +231,8 @@ func (c *concluder) aboutRange(answer string) string {
 		c.value(answer, lowest), c.name(lowest), c.value(answer, highest), c.name(highest))
 }
 
-// doubts returns what to append for the runs of the named points that have warned or failed.
+// doubts returns what to append for the runs of the named points that have warned, have failed,
+// or are left out of a mean that the sentence rests on.
 func (c *concluder) doubts() string {
 	var list []string
 	for _, index := range c.named {
@@ -232,6 +243,15 @@ func (c *concluder) doubts() string {
 		}
 		if p.Failed > 0 {
 			flaws = append(flaws, fmt.Sprintf("failures in %d", p.Failed))
+		}
+		for _, answer := range c.judged {
+			switch o := p.Outputs[answer]; {
+			case o == nil:
+			case o.Infinite > 0:
+				flaws = append(flaws, fmt.Sprintf("no finite value of %s in %d", c.title(answer), o.Missing+o.Infinite))
+			case o.Missing > 0:
+				flaws = append(flaws, fmt.Sprintf("no value of %s in %d", c.title(answer), o.Missing))
+			}
 		}
 		if flaws != nil {
 			list = append(list, fmt.Sprintf("%s has %s of %d runs", c.name(index),

@@ -23,6 +23,7 @@ import (
 	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/sweep/internal/selection"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -393,7 +394,12 @@ func (d *Drive) Progress() Progress {
 	}
 	fewest, most := float64(s.Fewest)/float64(s.partsPerPoint(d.Part)), float64(s.Most)/float64(s.partsPerPoint(d.Part))
 	total := float64(d.runs)
+	undecided := 0
 	for _, point := range slices.Sorted(maps.Keys(d.active)) {
+		if d.choice.verdict(point).Status != selection.Undecided {
+			continue
+		}
+		undecided++
 		t := d.active[point]
 		needed := fewest
 		excess := s.excessOf(d.Part, t)
@@ -417,7 +423,7 @@ func (d *Drive) Progress() Progress {
 	total += fp.Unfused(each * float64(cmp.Or(d.planned, s.Template.Points)-d.finished-len(d.active)))
 	if d.isChoosing() {
 		total = float64(d.choice.due)
-		p.Alternatives = len(d.active)
+		p.Alternatives = undecided
 	}
 	p.Left = max(int(math.Round(total))-p.Done, 0)
 	return p

@@ -3,11 +3,15 @@
 // [Procedure.Judge] what has been observed, observes more of the alternatives that
 // [Procedure.Open] names, and repeats that until none is open.
 //
-// Each pair of alternatives, and each limit of each alternative, is decided once, by the sequential
+// Each pair of alternatives, and each limit of each alternative, is decided by the sequential
 // test of Kim and Nelson with updated variances (KN++, 2006). The tests are combined as in the
 // procedure AK+ of Andradóttir and Kim (2010): an alternative is dropped if it breaks a limit, or
 // loses to one that is known to keep all limits. Their proofs assume normal values, so a test here
 // also waits until a long tail could not have misled it; see outweighsLongTail.
+//
+// No test allows for an outcome that has not occurred yet. So the last alternative is observed on
+// until it has had winnerAttempts. It must still keep its limits then, and a beaten alternative whose
+// mean has come to look better is opened again.
 //
 // The choice is right unless the best alternative fails one of its limits, or another one passes the
 // single test that should have stopped it. Those tests share the risk equally (Bonferroni), which
@@ -28,6 +32,8 @@ type Goal struct {
 	Limits []Limit
 	// Confidence is the probability of a right choice.
 	Confidence float64
+	// MostAttempts is how often the caller will observe an alternative at most.
+	MostAttempts int
 }
 
 // Limit bounds the mean of an output.
@@ -78,8 +84,13 @@ type Verdict struct {
 	By int
 }
 
-// valuelessAttempts is how often an alternative is tried for a first value of each output.
-const valuelessAttempts = 30
+const (
+	// valuelessAttempts is how often an alternative is tried for a first value of each output.
+	valuelessAttempts = 30
+	// winnerAttempts is how often an alternative is observed before it is chosen. An outcome of one
+	// run in 30 would then have shown, at 95 % (the rule of three).
+	winnerAttempts = 90
+)
 
 // Procedure is a choice in progress.
 type Procedure struct {
@@ -87,6 +98,8 @@ type Procedure struct {
 	// risk is the probability with which each test may err.
 	risk     float64
 	verdicts []Verdict
+	// attempts is Observed.Attempts, by alternative.
+	attempts []int
 	// keeps says, by alternative and limit, that the limit is known to be kept.
 	keeps [][]bool
 	// hasObjective says, by alternative, that the objective has had a value.
@@ -98,6 +111,7 @@ type Procedure struct {
 // New begins a choice among at least two alternatives, which are numbered from 0.
 func New(goal Goal, alternatives int) *Procedure {
 	p := &Procedure{goal: goal, risk: (1 - goal.Confidence) / float64(alternatives-1+len(goal.Limits))}
+	p.attempts = make([]int, alternatives)
 	p.hasObjective = make([]bool, alternatives)
 	for range alternatives {
 		p.verdicts = append(p.verdicts, Verdict{Status: Undecided})
@@ -120,13 +134,21 @@ func (p *Procedure) Undecided() (list []int) {
 	return list
 }
 
-// Open returns those of Undecided that need more observations. The others only wait for the limits
-// of a rival, and never open again. So all open alternatives have had equally many attempts.
+// Open returns the alternatives to observe next, which have all had equally many attempts. Of those
+// that need more observations, they are the ones with the fewest, since a test needs both its sides.
 func (p *Procedure) Open() []int {
 	rivals := p.Undecided()
-	return slices.DeleteFunc(slices.Clone(rivals), func(a int) bool {
+	if len(rivals) <= 1 {
+		return rivals
+	}
+	open := slices.DeleteFunc(slices.Clone(rivals), func(a int) bool {
 		return p.qualifies(a) && !slices.ContainsFunc(rivals, func(b int) bool { return p.isOpen(a, b) })
 	})
+	fewest := math.MaxInt
+	for _, a := range open {
+		fewest = min(fewest, p.attempts[a])
+	}
+	return slices.DeleteFunc(open, func(a int) bool { return p.attempts[a] > fewest })
 }
 
 // qualifies reports whether an alternative is known to keep all limits and to have an objective.
@@ -136,10 +158,14 @@ func (p *Procedure) qualifies(a int) bool {
 
 func (p *Procedure) isOpen(a, b int) bool { return a != b && !p.loses[a][b] && !p.loses[b][a] }
 
-// Judge decides what it can. It reads the entries of the alternatives that are undecided.
+// Judge decides what it can from all that has been observed of every alternative.
 func (p *Procedure) Judge(observed []Observed) {
-	for _, a := range p.Undecided() {
-		p.verdicts[a] = p.judgeAlone(a, observed[a])
+	for queue := p.Undecided(); len(queue) > 0; queue = queue[1:] {
+		a := queue[0]
+		p.attempts[a] = observed[a].Attempts
+		if p.verdicts[a] = p.judgeAlone(a, observed[a]); p.verdicts[a].Status != Undecided {
+			queue = append(queue, p.reopenBeatenBy(a)...)
+		}
 	}
 	ranked := p.rank(observed)
 	for i, a := range ranked {
@@ -150,24 +176,52 @@ func (p *Procedure) Judge(observed []Observed) {
 		p.dropIfBeaten(a, ranked)
 	}
 	if left := p.Undecided(); len(left) == 1 && p.qualifies(left[0]) {
-		p.verdicts[left[0]].Status = Chosen
+		p.confirm(left[0], observed)
 	}
 }
 
-// judgeAlone tests the limits of an alternative, and that it has values.
+// reopenBeatenBy takes back the wins of an alternative that is ruled out, and returns the losers.
+func (p *Procedure) reopenBeatenBy(winner int) (reopened []int) {
+	for a, v := range p.verdicts {
+		if v == (Verdict{Status: Beaten, By: winner}) {
+			p.verdicts[a] = Verdict{Status: Undecided}
+			reopened = append(reopened, a)
+		}
+	}
+	return reopened
+}
+
+// confirm chooses the last alternative, unless it has had too few attempts or a beaten one now looks
+// better. Such a pair is tested anew. With equal attempts, that test would have nothing new to see.
+func (p *Procedure) confirm(winner int, observed []Observed) {
+	o := observed[winner]
+	mayVary := func(s Sample) bool { return !s.IsExact }
+	isExact := o.Objective.IsExact && !slices.ContainsFunc(o.Limited, mayVary)
+	isConfirmed := isExact || o.Attempts >= min(winnerAttempts, p.goal.MostAttempts)
+	for a, v := range p.verdicts {
+		if v.Status == Beaten && p.attempts[a] != o.Attempts && p.goal.looksBetter(observed[a].Objective, o.Objective) {
+			p.verdicts[a] = Verdict{Status: Undecided}
+			p.loses[a][winner] = false
+			p.loses[winner][a] = false
+			isConfirmed = false
+		}
+	}
+	if isConfirmed {
+		p.verdicts[winner].Status = Chosen
+	}
+}
+
+// judgeAlone tests the limits of an alternative, and that it has values. A limit that was kept is
+// tested again, since a rare outcome may have occurred in the meantime.
 func (p *Procedure) judgeAlone(a int, o Observed) Verdict {
 	p.hasObjective[a] = hasValue(o.Objective)
 	isHopeless := func(s Sample) bool { return o.Attempts >= valuelessAttempts && !hasValue(s) }
 	for i, limit := range p.goal.Limits {
-		if p.keeps[a][i] {
-			continue
-		}
-		switch limit.test(o.Limited[i], p.risk) {
-		case below:
-			p.keeps[a][i] = true
-		case above:
+		found := limit.test(o.Limited[i], p.risk)
+		if found == above {
 			return Verdict{Status: BreaksLimit, By: i}
 		}
+		p.keeps[a][i] = found == below
 	}
 	if o.Objective.Infinite != 0 || isHopeless(o.Objective) || slices.ContainsFunc(o.Limited, isHopeless) {
 		return Verdict{Status: NoValue}

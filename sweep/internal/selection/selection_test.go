@@ -23,19 +23,28 @@ type study struct {
 	right []int
 }
 
-// play returns the alternative that was chosen or -1, and the number of observations.
+// stalled is the result of a choice that has undecided alternatives, but asks for no observations.
+const stalled = -2
+
+// play returns the alternative that was chosen, -1 or stalled, and the number of observations.
 func (s study) play(r *rand.Rand) (chosen, observations int) {
 	const firstStage = 6
 	s.goal.Confidence = 0.95
+	s.goal.MostAttempts = math.MaxInt
 	p := New(s.goal, s.alternatives)
 	observed := make([]Observed, s.alternatives)
 	for a := range observed {
 		observed[a].Objective = Sample{IsExact: s.isExact, Whole: s.whole}
 		observed[a].Limited = slices.Repeat([]Sample{{Whole: s.whole}}, len(s.goal.Limits))
 	}
-	for n, to := 0, firstStage; len(p.Open()) > 0; to = Next(to) {
-		for open := p.Open(); n < to; n++ {
-			luck := r.ExpFloat64()
+	var lucks []float64
+	for open := p.Open(); len(open) > 0; open = p.Open() {
+		from := observed[open[0]].Attempts
+		for n := from; n < max(Next(from), firstStage); n++ {
+			if n == len(lucks) {
+				lucks = append(lucks, r.ExpFloat64())
+			}
+			luck := lucks[n]
 			for _, a := range open {
 				o := &observed[a]
 				o.Attempts++
@@ -53,6 +62,9 @@ func (s study) play(r *rand.Rand) (chosen, observations int) {
 			return a, observations
 		}
 	}
+	if len(p.Undecided()) > 0 {
+		return stalled, observations
+	}
 	return -1, observations
 }
 
@@ -68,7 +80,12 @@ func chance(r *rand.Rand, p float64) float64 { return math.Floor(r.Float64() + p
 
 func price(_ *rand.Rand, a int, _ float64) float64 { return float64(a) }
 
-// studies are as hard as their kinds get: each wrong alternative is wrong by exactly Within.
+// costOfSpares is 1,300 on average without a spare, through a rare loss, and 1,110 with one.
+func costOfSpares(r *rand.Rand, spares int, _ float64) float64 {
+	return 1000 + 10*r.NormFloat64() + 110*float64(spares) + unless(spares, 1, 6000*chance(r, 0.05))
+}
+
+// studies are hard: in most, each wrong alternative is wrong by exactly Within.
 func studies() []study {
 	return []study{
 		{name: "two normal", goal: Goal{Within: 0.5}, alternatives: 2, right: []int{1},
@@ -99,6 +116,9 @@ func studies() []study {
 			limited: func(r *rand.Rand, a int, _ float64) float64 { return chance(r, 0.01+unless(a, 1, 0.04)) }},
 		{name: "rare loss", goal: Goal{Within: 3}, alternatives: 2, right: []int{1},
 			objective: func(r *rand.Rand, a int, luck float64) float64 { return 1 + unless(a, 1, chance(r, 0.02)*200*luck-1) }},
+		{name: "rare loss on top of noise", goal: Goal{Within: 100}, alternatives: 2, right: []int{1}, objective: costOfSpares},
+		{name: "limit on a rare loss on top of noise", alternatives: 2, right: []int{1}, objective: price, isExact: true,
+			goal: Goal{Within: 0.5, Limits: []Limit{{Bound: 1150, Within: 40}}}, limited: costOfSpares},
 		{name: "half without a value", goal: Goal{Within: 0.5}, alternatives: 3, right: []int{2},
 			objective: func(r *rand.Rand, a int, _ float64) float64 {
 				if r.IntN(2) == 0 {
@@ -118,6 +138,9 @@ func TestChoiceKeepsItsGuarantee(t *testing.T) {
 			var chosen int
 			if chosen, costs[i] = s.play(r); slices.Contains(s.right, chosen) {
 				right++
+			}
+			if chosen == stalled {
+				t.Fatalf("%s: choice %d has stalled", s.name, i)
 			}
 		}
 		slices.Sort(costs)

@@ -70,6 +70,12 @@ func (l Limit) test(s Sample, risk float64) side {
 	return w.decide(sign, l.Within, risk)
 }
 
+// looksBetter reports whether a has a better mean than b, each over all of its own values.
+func (g Goal) looksBetter(a, b Sample) bool {
+	x, y := newWalk(a.Values, nil), newWalk(b.Values, nil)
+	return signOf(g.Maximize)*(y.mean-x.mean) > max(x.noise, y.noise)
+}
+
 // varianceOfShare returns the variance of values that are 0 or whole, and have a given mean.
 func varianceOfShare(mean, whole float64) float64 { return max(mean*(whole-mean), 0) }
 
