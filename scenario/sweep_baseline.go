@@ -38,6 +38,8 @@ func (sr sweepReader) readBaseline(n *node) {
 		sr.sweep.Baseline = &point
 	case isNumber && !sr.names.has(n.Text):
 		sr.reject(baselineKey, fmt.Sprintf("expected 0 to %d", sr.points-1), "there is no point %d", point)
+	case sr.hasDistribution():
+		sr.rejectComparisonOfDraws(baselineKey)
 	case !sr.sweep.combines():
 		sr.reject(baselineKey, "specify the number of a point", "design %s samples its values", name)
 	default:

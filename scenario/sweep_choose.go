@@ -169,8 +169,13 @@ func (sr sweepReader) readChoiceRuns(keys sweepKeys) {
 func (sr sweepReader) checkAlternatives() {
 	switch {
 	case sr.sweep.Choose == nil:
+	case sr.sweep.Design == fitDesign:
+		sr.reject(chooseKey, "keep one", "cannot be combined with fit, which has no alternatives to choose from")
+	case sr.hasDistribution():
+		sr.rejectComparisonOfDraws(chooseKey)
 	case !sr.sweep.combines():
-		sr.reject(chooseKey, "list the alternatives under vary or in a table", "design %s has no alternatives to choose from", sr.sweep.Design)
+		sr.reject(chooseKey, "remove design and points, and list the alternatives under vary or in a table",
+			"design %s samples its values, and has no alternatives to choose from", sr.sweep.Design)
 	case sr.sweep.Baseline != nil:
 		sr.reject(baselineKey, "remove it, or set it to null", "cannot be combined with choose, which gives the points unequal runs")
 	case !sr.sweeping:

@@ -104,6 +104,14 @@ func TestBadDesignsAreExplained(t *testing.T) {
 		{draw + "exponential, mean: 1, sd: 1}}", "", "has no sd"},
 		{draw + "lognormal, median: 1, sigma: 900}}", "", "too large"},
 		{draw + "triangular, from: 0, mode: 2, to: 1}}", "", "the mode is 2"},
+		{draw + "normal, mean: 1.1, sd: 20%}}", "", "sd is absolute"},
+		{"design: latin, points: 4, vary: {end: {distribution: normal, mean: 1 d, sd: 20%}}", "", "sd is absolute"},
+		{"vary: {end: {mean: 10 d, sd: 2 d}}", "", "{distribution: normal"},
+		{`vary: {end: "normal(10 d, 2 d)"}`, "", "{distribution: normal"},
+		{"vary: {end: [normal(10 d, 2 d)]}", "", "{distribution: normal"},
+		{draw + "uniform, from: 0, to: 1}, params.radars: [1, 2]}, baseline: {params.radars: 1}", "", "a single draw"},
+		{draw + "uniform, from: 0, to: 1}, params.radars: [1, 2]}, choose: {minimize: x, within: 1}", "", "a single draw"},
+		{listed + "design: sobol, points: 4, choose: {minimize: x, within: 1}", "", "remove design and points"},
 		{draw + "norml}}", "", `"normal"`},
 		{"vary: {params.share: {distribution: exponential, mean: 1}}", "", "a grid cannot draw"},
 		{"table: e.csv", "", "no file"},
@@ -136,6 +144,18 @@ func TestBadDesignsAreExplained(t *testing.T) {
 	} {
 		if _, err := sweepWithData(c[0], c[1]); err == nil || !strings.Contains(err.Error(), c[2]) {
 			t.Errorf("%q: %v", c, err)
+		}
+	}
+}
+
+func TestAShareMayHaveAPercentageAsItsDeviation(t *testing.T) {
+	for _, mean := range []string{"0.5", "50%"} {
+		s, err := sweepWithData("design: latin, points: 4, vary: {params.share: {distribution: normal, sd: 5%, mean: "+mean+"}}", "")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if high := s.Spans()[0].High; high < 0.557 || high > 0.558 {
+			t.Errorf("with the mean %s, the quantile of 7/8 is %v, want 0.5575", mean, high)
 		}
 	}
 }

@@ -31,7 +31,36 @@ func (t *Template) IsSample() bool { return t.first.isSample() }
 
 func (plan *sweepPlan) isSample() bool {
 	draws := plan.sweep.Design == sobolDesign || plan.sweep.Design == latinDesign
-	return draws && slices.ContainsFunc(plan.factors, func(f *factor) bool { return f.uncertain })
+	return draws && plan.hasDistribution()
+}
+
+func (plan *sweepPlan) hasDistribution() bool {
+	return slices.ContainsFunc(plan.factors, func(f *factor) bool { return f.uncertain })
+}
+
+// rejectComparisonOfDraws refuses a key that compares points, in a sweep that has distributions.
+func (sr sweepReader) rejectComparisonOfDraws(key string) {
+	sr.reject(key, `draw the uncertain values in the scenario itself, as in vars: {cost: "normal(100, 20)"}, `+
+		"and sweep only the alternatives, without design and points",
+		"compares points, but with a distribution under vary each point is a single draw")
+}
+
+// misspeltDistribution returns a fault if the values of a number look like a distribution, but
+// lack the key that names it.
+func misspeltDistribution(n *node) *fault {
+	const help = "write, for example, {distribution: normal, mean: 10, sd: 2}"
+	for _, key := range []string{"mean", "sd", "median", "sigma", "mode", "shape"} {
+		if n.Kind == yamltree.Mapping && n.Present(key) != nil {
+			return faultf(help, "%s needs the name of a distribution", key)
+		}
+	}
+	// The flag --vary splits a call at its commas into a list.
+	for _, item := range append([]*node{n}, n.Items...) {
+		if name, _, isCall := strings.Cut(item.Text, "("); isCall && distributionNeeds(strings.TrimSpace(name)) != nil {
+			return faultf(help, "a sweep takes a distribution as a mapping, not as a call")
+		}
+	}
+	return nil
 }
 
 // distributionNeeds returns the keys that a distribution must have.
@@ -76,12 +105,20 @@ func (sr sweepReader) readDistribution(f *factor, n *node) *fault {
 			return faultf(help, "distribution %s has no %s", name, e.Key)
 		case e.Key == "sigma" || e.Key == "shape":
 			continue
+		case e.Key == "sd" && isPercentage(e.Value.Text):
+			if _, problem := sr.parse(as, e.Value.Text); problem != nil {
+				sr.add(e.Value.At, join(f.key(), e.Key), relativeDeviation(e.Value.Text))
+				return nil
+			}
 		}
 		x := sr.readNumber(f, as, e)
 		if x == nil {
 			return nil
 		}
 		args[e.Key], _ = x.Float64()
+	}
+	if isPercentage(keys.SD) && !describesShare(f, n, args) {
+		sr.warn(warning.Refused, n.Get("sd").Value.At, join(f.key(), "sd"), relativeDeviation(keys.SD))
 	}
 	if name == "uniform" {
 		return sr.readRange(f, &node{Kind: yamltree.Mapping, At: n.At, Entries: []*entry{n.Get("from"), n.Get("to")}})
@@ -93,6 +130,23 @@ func (sr sweepReader) readDistribution(f *factor, n *node) *fault {
 	f.distribution = &distribution{quantile, tail, 1 - tail}
 	f.sum = sha256.Sum256(fmt.Appendln(nil, name, args)) // fmt sorts the keys
 	return sr.cutOff(f, args["from"], args["to"])
+}
+
+func isPercentage(text string) bool { return strings.HasSuffix(strings.TrimSpace(text), "%") }
+
+// describesShare reports whether the mean and the ends of a distribution are percentages, or lie
+// within 0 to 1. Only then is a percentage as its sd unlikely to mean a share of the mean.
+func describesShare(f *factor, n *node, args map[string]float64) bool {
+	isOther := func(key string) bool {
+		value := n.Present(key)
+		return value != nil && !isPercentage(value.Text) && (args[key] < 0 || args[key] > 1)
+	}
+	return isPercentage(f.field.measure.Name) || !slices.ContainsFunc([]string{"mean", "from", "to"}, isOther)
+}
+
+func relativeDeviation(text string) *fault {
+	return faultf("write it like the mean, as in {mean: 50, sd: 10} for 20 % of the mean",
+		"sd is absolute, so %s is not a share of the mean", quote(text))
 }
 
 func quantileOf(name string, args map[string]float64) (func(float64) float64, *fault) {

@@ -223,11 +223,14 @@ func (sr sweepReader) conflict(f *factor) *fault {
 
 func (sr sweepReader) readFactor(e *entry) {
 	f := &factor{Factor: Factor{Path: e.Key}, at: e.At}
+	f.uncertain = e.Value.Present("distribution") != nil
 	problem := sr.resolve(f)
+	if problem == nil && f.Numeric && !f.uncertain {
+		problem = misspeltDistribution(e.Value)
+	}
 	switch {
 	case problem != nil:
-	case e.Value.Present("distribution") != nil:
-		f.uncertain = true
+	case f.uncertain:
 		problem = sr.readDistribution(f, e.Value)
 	case e.Value.Kind == yamltree.Mapping:
 		problem = sr.readRange(f, e.Value)
