@@ -10,8 +10,25 @@ func (s *display) conclude() string {
 		return s.concludeChoice()
 	case s.isSample():
 		return s.concludeSample()
+	case s.isSensitivity():
+		return s.concludeSensitivity()
 	case s.opensWithDecision():
 		return s.concludeAlternatives()
+	}
+	return ""
+}
+
+// reservation returns the end of a conclusion about all points that may mislead, or "".
+func (s *Summary) reservation(lacksValues bool) string {
+	switch {
+	case s.Partial:
+		return ", but the sweep is not complete"
+	case s.Failed > 0:
+		return ", but that leaves out the runs that failed"
+	case lacksValues:
+		return ", but that leaves out the runs without a finite value"
+	case slices.ContainsFunc(s.Points, func(p Point) bool { return p.Warned > 0 }):
+		return ", but runs have warnings that can bias this"
 	}
 	return ""
 }

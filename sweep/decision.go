@@ -154,6 +154,9 @@ func decide(s *display) Decision {
 	if s.isSample() {
 		return s.sampleTable()
 	}
+	if s.isSensitivity() {
+		return s.sensitivityTable()
+	}
 	b := newDecisionBuilder(s)
 	d := Decision{Lead: s.lead(), RowHeading: "Alternative"}
 	for _, name := range b.answers {
@@ -172,7 +175,7 @@ func decide(s *display) Decision {
 // has nothing to be compared with, and the points of a fit or of a sensitivity analysis are only the
 // way to a finding.
 func (s *Summary) opensWithDecision() bool {
-	return len(s.Points) > 1 && s.Fit == nil && len(s.Sensitivity) == 0
+	return len(s.Points) > 1 && s.Fit == nil && !s.isSensitivity()
 }
 
 func (b *decisionBuilder) better(name string) sim.Better { return titles.Find(b.Titles, name).Better }

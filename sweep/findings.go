@@ -19,6 +19,15 @@ type Findings struct {
 	Choice *Choice `json:"choice,omitempty"`
 	// Samples is set if the points are drawn from distributions, in the designs sobol and latin.
 	Samples []Sample `json:"samples,omitempty"`
+
+	// The remaining fields serve only the conclusion, and are not in the JSON.
+
+	// alternatives counts the combinations of the values that a sample lists, up to mostSamples.
+	alternatives int
+	// pooled has the listed paths that count as drawn, since they have more combinations.
+	pooled []string
+	// unaffected has the outputs on which a sensitivity analysis has found no effect.
+	unaffected []string
 }
 
 // designFindings presents Findings.

@@ -122,7 +122,7 @@ func (p *page) addAnswers() {
 // addCards adds the cards that suit the design, and returns its plots.
 func (p *page) addCards() []report.Figure {
 	switch {
-	case len(p.Sensitivity) > 0:
+	case p.isSensitivity():
 		return p.addEffects()
 	case p.Fit != nil:
 		return p.addBestFit()
@@ -197,14 +197,9 @@ func (p *page) addBestFit() (plots []report.Figure) {
 func (p *page) addEffects() (plots []report.Figure) {
 	const listed = 3
 	for _, name := range p.answerNames {
-		c := card{Name: p.title(name), Value: "no effect found"}
-		i := slices.IndexFunc(p.Sensitivity, func(s Sensitivity) bool { return s.Output == name })
-		if i >= 0 {
-			of := p.Sensitivity[i]
-			c.Value = withoutParams(of.Effects[0].Parameter) + " matters most"
-			if !of.leadIsClear() {
-				c.Value = withoutParams(of.Effects[0].Parameter) + " may matter most"
-			}
+		of := p.sensitivityOf(name)
+		c := card{Name: p.title(name), Value: of.verdict()}
+		if of.hasEffect() {
 			for _, e := range of.Effects[:min(len(of.Effects), listed)] {
 				size := quantity(e.weight(), p.unitSuffix(name))
 				if e.Total != nil {
@@ -212,9 +207,9 @@ func (p *page) addEffects() (plots []report.Figure) {
 				}
 				c.Lines = append(c.Lines, withoutParams(e.Parameter)+": "+size)
 			}
-			c.Lines = append(c.Lines, of.Chance.cardLines()...)
 			plots = append(plots, p.effectsChart(of).Figure())
 		}
+		c.Lines = append(c.Lines, of.Chance.cardLines()...)
 		p.Cards = append(p.Cards, c)
 	}
 	measure := "the share of the answer's variance to which a parameter contributes"

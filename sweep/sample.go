@@ -141,10 +141,10 @@ type sampler struct {
 	isRandom bool
 }
 
-// listedFactors returns the indexes of the factors that name alternatives. There are none if their
-// values have too many combinations, which are then drawn like the values of a distribution.
-func (s *Sweep) listedFactors() (listed []int) {
-	combinations := 1
+// listedFactors returns the indexes of the factors that list values, and the number of their
+// combinations. It stops counting above mostSamples.
+func (s *Sweep) listedFactors() (listed []int, combinations int) {
+	combinations = 1
 	var axes []int
 	for i, span := range s.Template.Spans() {
 		if span.Count == 0 {
@@ -153,18 +153,30 @@ func (s *Sweep) listedFactors() (listed []int) {
 		listed = append(listed, i)
 		if !slices.Contains(axes, span.Axis) {
 			axes = append(axes, span.Axis)
-			combinations *= min(span.Count, mostSamples+1)
-		}
-		if combinations > mostSamples {
-			return nil
+			combinations = min(combinations*min(span.Count, mostSamples+1), mostSamples+1)
 		}
 	}
-	return listed
+	return listed, combinations
+}
+
+// findAlternatives decides whether the listed values name alternatives. If they have too many
+// combinations, they are drawn like the values of a distribution.
+func (c *sampler) findAlternatives() {
+	listed, combinations := c.Sweep.listedFactors()
+	if combinations <= mostSamples {
+		c.listed = listed
+		c.summary.alternatives = combinations
+		return
+	}
+	for _, i := range listed {
+		c.summary.pooled = append(c.summary.pooled, c.Sweep.Template.Factors[i].Path)
+	}
 }
 
 // newSampler makes the first pass over the rows.
 func (w *writer) newSampler(ctx context.Context) (*sampler, error) {
-	c := &sampler{writer: w, listed: w.Sweep.listedFactors(), samples: map[string]*sampleStats{}}
+	c := &sampler{writer: w, samples: map[string]*sampleStats{}}
+	c.findAlternatives()
 	for index, p := range w.summary.Points {
 		sample := c.sampleOf(p)
 		if w.unfinished[p.Point] {

@@ -68,7 +68,7 @@ func (s *display) concludeSample() string {
 			return sample.Outputs[name].N == 0
 		})
 		if len(samples) > 0 {
-			return s.describeMeans(name, samples) + s.reservation(name, samples) + "."
+			return s.describeMeans(name, samples) + s.sampleReservation(name) + s.aboutListed() + "."
 		}
 	}
 	return "No complete draw has a value."
@@ -106,20 +106,25 @@ func (s *display) describeMeans(name string, samples []Sample) string {
 	return opening + " averages " + mean(samples[0])
 }
 
-// reservation returns the end of a conclusion that may mislead, or "".
-func (s *display) reservation(name string, samples []Sample) string {
-	lacksValues := func(sample Sample) bool { return sample.Outputs[name].Missing+sample.Outputs[name].Infinite > 0 }
-	switch {
-	case s.Partial:
-		return ", but the sweep is not complete"
-	case samples[0].SharesLuck:
+// sampleReservation is reservation for an output of the samples.
+func (s *display) sampleReservation(name string) string {
+	if s.Samples[0].SharesLuck && !s.Partial {
 		return ", but all draws share their luck: remove sweep.common"
-	case s.Failed > 0:
-		return ", but that leaves out the runs that failed"
-	case slices.ContainsFunc(s.Samples, lacksValues):
-		return ", but that leaves out the runs without a finite value"
-	case slices.ContainsFunc(s.Points, func(p Point) bool { return p.Warned > 0 }):
-		return ", but runs have warnings that can bias this"
+	}
+	return s.reservation(slices.ContainsFunc(s.Samples, func(sample Sample) bool {
+		return sample.Outputs[name].Missing+sample.Outputs[name].Infinite > 0
+	}))
+}
+
+// aboutListed returns the end of the conclusion if some listed alternative has no sample, or "".
+func (s *display) aboutListed() string {
+	undrawn := s.alternatives - len(s.Samples)
+	switch {
+	case len(s.pooled) > 0:
+		return fmt.Sprintf("; the listed values of %s are taken as drawn, since they make more than %d alternatives",
+			withoutParams(wording.Some(s.pooled)), mostSamples)
+	case undrawn > 0 && !s.Partial:
+		return fmt.Sprintf("; no draw falls on %d of the %d listed alternatives, so raise sweep.points", undrawn, s.alternatives)
 	}
 	return ""
 }

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/results/design"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -127,6 +128,18 @@ func TestListedValuesHaveSamplesOfTheirOwn(t *testing.T) {
 		if len(means) == 2 {
 			wantTexts(t, "conclusion", got.Conclusion, "averages from 3.", "with b = 3 to 20.", "with b = 20.")
 		}
+	}
+}
+
+func TestASampleSaysWhichAlternativesItCannotTellApart(t *testing.T) {
+	for last, want := range map[int]string{
+		30: "; no draw falls on 22 of the 30 listed alternatives, so raise sweep.points.",
+		31: "; the listed values of b are taken as drawn, since they make more than 30 alternatives.",
+		2:  "with b = 2.",
+	} {
+		vary := fmt.Sprintf("vary: {%s, params.b: {from: 1, to: %d, step: 1}}", uniformA, last)
+		got, _ := generatedSummary(t, "design: sobol, points: 8, replications: 1, "+vary, billOf)
+		wantTexts(t, "conclusion", got.Conclusion, want)
 	}
 }
 
@@ -297,6 +310,7 @@ func TestSobolsTableHasTheShareOfChance(t *testing.T) {
 	c := got.Sensitivity[0].Chance
 	wantWithin(t, "the share in runs", c.InRuns.Mean, 0.5, 0.06)
 	wantWithin(t, "the share in means", c.InMeans.Mean, 0.25, 0.05)
+	wantTexts(t, "conclusion", got.Conclusion, "For “y”, the parameter b matters most, and chance causes "+c.percent(c.InRuns))
 	wantTexts(t, "text", printed(t, got), "(chance, in a single run) "+c.InRuns.String())
 	wantTexts(t, "page", resultText(t, dir, summary.Page), "chance in a single run: "+quantity(c.InRuns.times(100), " %"))
 	wantTexts(t, sensitivityFile, resultText(t, dir, sensitivityFile), ",chance,", fmt.Sprint(c.InRuns.Mean))
@@ -320,5 +334,84 @@ func TestRunsWithoutRandomNumbersLeaveNothingToChance(t *testing.T) {
 	got, _ = ran(t, designed(t, ishigamiRanges+"  design: latin\n  points: 4\n  common: true\n  outputs: [plane]", ""), Options{})
 	if sample := got.Samples[0]; sample.SharesLuck || !sample.Outputs["plane"].hasInterval() {
 		t.Errorf("got %+v", sample)
+	}
+}
+
+// generatedChance estimates the share of chance in a + b + mixed·a·b + sd·luck, from 32 blocks with two
+// replications. a and b are uniform with the variance 1.
+func generatedChance(seed uint64, mixed, sd float64) *Chance {
+	random := rand.New(rand.NewPCG(seed, 1))
+	var blocks [][]float64
+	var noise []blockNoise
+	for block := range 32 {
+		var means, halves [2]float64 // of the luck of the two runs, at the first two points
+		for i := range means {
+			first, second := sd*random.NormFloat64(), sd*random.NormFloat64()
+			means[i], halves[i] = (first+second)/2, (first-second)/2
+		}
+		var y []float64
+		for member, luck := range []float64{means[0], means[1], means[0], means[0]} {
+			at := func(axis int) float64 { return math.Sqrt(12) * (design.Saltelli(seed, 2, 4*block+member, axis) - 0.5) }
+			y = append(y, at(0)+at(1)+mixed*at(0)*at(1)+luck)
+		}
+		square := (halves[0]*halves[0] + halves[1]*halves[1]) / 2
+		blocks = append(blocks, y)
+		noise = append(noise, blockNoise{ofMean: square, aroundMean: square})
+	}
+	return estimateChance(design.NewSobolTerms(blocks), noise, 0.95)
+}
+
+func TestTheShareOfChanceIsCoveredAndPreciseIfLarge(t *testing.T) {
+	const sweeps = 400
+	for _, mixed := range []float64{0, 2} {
+		for _, sd := range []float64{0.3, 2, 5, 15} {
+			inRuns := Number(sd * sd / (sd*sd + 2 + mixed*mixed))
+			inMeans := Number(sd * sd / (sd*sd + 4 + 2*mixed*mixed))
+			var runsCovered, meansCovered int
+			var worst Number
+			for seed := range uint64(sweeps) {
+				c := generatedChance(seed, mixed, sd)
+				runsCovered += covers(c.InRuns.Interval, inRuns)
+				meansCovered += covers(c.InMeans.Interval, inMeans)
+				worst = max(worst, inMeans-c.InMeans.Mean)
+			}
+			t.Logf("share %.3f: covered %d and %d times, at worst %.3f too low", inMeans, runsCovered, meansCovered, worst)
+			if 100*min(runsCovered, meansCovered) < 91*sweeps || (inMeans > 0.98 && worst > 0.05) {
+				t.Errorf("mixed %v, sd %v: expected 91 %% coverage, and a large share within 0.05", mixed, sd)
+			}
+		}
+	}
+}
+
+func TestNoParameterMattersForAnOutputThatIsAllChance(t *testing.T) {
+	luckOnly := func(_ []float64, luck *rand.Rand) map[string]any { return map[string]any{"y": luck.NormFloat64()} }
+	for _, section := range []string{"saltelli, replications: 1", "saltelli, replications: 2", "morris, replications: 2"} {
+		got, dir := generatedSummary(t, "design: "+section+", points: 4, vary: {"+uniformA+"}", luckOnly)
+		for _, text := range []string{printed(t, got), resultText(t, dir, summary.Page), fmt.Sprint(NewDecision(got))} {
+			wantTexts(t, section, text, "No varied parameter has an observable effect on “y”")
+			text = strings.Replace(text, "Alternative <select>", "", 1) // chooses a run to open
+			if strings.Contains(text, "Alternative") || strings.Contains(text, "a matters most") {
+				t.Errorf("%s: the parameter seems to matter in %s", section, text)
+			}
+		}
+		if got.Design == saltelliDesign {
+			wantTexts(t, section, got.Conclusion, "chance causes 100 %")
+			wantTexts(t, section, resultText(t, dir, sensitivityFile), "y,params.a,4,0,0,0,0,0,0,1,1,1,1,1,1")
+		}
+	}
+}
+
+func TestEqualMeansOfPairsAreNotTheSameInEveryRun(t *testing.T) {
+	s := designed(t, "model: formulas\nsweep: {replications: 4, antithetic: true}", "")
+	sums := s.newTally()
+	for i, y := range []float64{9, 11, 7, 13} {
+		sums.add(Row{Replication: i, Outputs: map[string]any{"mirrored": y, "constant": 10.0}})
+	}
+	for name, want := range map[string]bool{"mirrored": false, "constant": true} {
+		o := &Output{Estimate: sums.estimate(name)}
+		(&writer{Drive: &Drive{Sweep: s}}).boundIfUnseen(name, o, sums)
+		if o.isUnseen() != want || o.hasInterval() {
+			t.Errorf("%s: got %+v", name, o)
+		}
 	}
 }

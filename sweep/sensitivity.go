@@ -24,6 +24,9 @@ type Sensitivity struct {
 	Chance *Chance `json:"chance,omitempty"`
 }
 
+// hasEffect reports whether some parameter changes the output.
+func (s Sensitivity) hasEffect() bool { return len(s.Effects) > 0 && s.Effects[0].weight().Mean > 0 }
+
 // Effect has the Sobol indices First and Total in the design saltelli, and the other measures in
 // the design morris. The N of an estimate counts blocks, or the paths that change the parameter.
 type Effect struct {
@@ -96,7 +99,7 @@ func (w *sensitivityWriter) addPoint(_ context.Context, p *Point) error {
 
 func (w *sensitivityWriter) finish(_ context.Context, dir string) error {
 	s := w.summary
-	var gaps, constant, still []string
+	var gaps, still []string
 	if s.Design == morrisDesign {
 		w.steps = w.Sweep.morrisSteps()
 	}
@@ -110,10 +113,18 @@ func (w *sensitivityWriter) finish(_ context.Context, dir string) error {
 		if blocks < len(w.counts)/w.Sweep.block {
 			gaps = append(gaps, name)
 		}
-		if effects != nil {
-			s.Sensitivity = append(s.Sensitivity, Sensitivity{name, effects, w.chanceIn(name)})
-		} else if blocks > 1 {
-			constant = append(constant, name)
+		of := Sensitivity{Output: name, Effects: effects}
+		if blocks < 2 {
+			continue
+		}
+		if !of.hasEffect() {
+			s.unaffected = append(s.unaffected, name)
+		}
+		// The indices have no value if the output never varies.
+		isAllChance := w.chance.isRandom && len(effects) > 0 && effects[0].weight().N > 0
+		if of.hasEffect() || isAllChance {
+			of.Chance = w.chanceIn(name)
+			s.Sensitivity = append(s.Sensitivity, of)
 		}
 	}
 	warn := func(text string, names []string) {
@@ -123,7 +134,7 @@ func (w *sensitivityWriter) finish(_ context.Context, dir string) error {
 		}
 	}
 	warn("a point without a value is excluded together with its whole block, which can bias the sensitivity of: ", gaps)
-	warn("no varied parameter had an observable effect on: ", constant)
+	warn("no varied parameter had an observable effect on: ", s.unaffected)
 	warn("the effect is 0 because every path keeps one value of: ", still)
 	return w.writeEffects(dir)
 }
@@ -140,8 +151,8 @@ func (w *sensitivityWriter) completeBlocks(means []float64) (blocks [][]float64,
 	return blocks, numbers
 }
 
-// effects returns the ranked effects on an output, if it has any, and the number of blocks that
-// have all their values.
+// effects returns the ranked effects on an output, and the number of blocks that have all their
+// values.
 func (w *sensitivityWriter) effects(means []float64) (list []Effect, complete int) {
 	s := w.Sweep
 	blocks, numbers := w.completeBlocks(means)
@@ -162,9 +173,6 @@ func (w *sensitivityWriter) effects(means []float64) (list []Effect, complete in
 		list = append(list, e)
 	}
 	slices.SortStableFunc(list, func(a, b Effect) int { return cmp.Compare(b.weight().Mean, a.weight().Mean) })
-	if len(blocks) < 2 || !(list[0].weight().Mean > 0) {
-		list = nil
-	}
 	return list, len(blocks)
 }
 
@@ -222,6 +230,9 @@ func (s *display) sensitivityFindings() []finding {
 
 // leaders returns the output's row in the overview.
 func (s Sensitivity) leaders(title string) []string {
+	if !s.hasEffect() {
+		return []string{title, noEffect, "-", "-", "-", "-"}
+	}
 	top := s.Effects[0]
 	row := []string{title, withoutParams(top.Parameter), top.weight().String()}
 	if len(s.Effects) == 1 {

@@ -111,13 +111,15 @@ func (w *sensitivityWriter) chanceIn(name string) *Chance {
 
 // estimateChance takes the terms and the noise of the same blocks.
 func estimateChance(terms design.SobolTerms, noise []blockNoise, confidence float64) *Chance {
-	var measured []float64
-	for _, n := range noise {
+	var measured, widest []float64
+	for i, n := range noise {
 		measured = append(measured, n.ofMean)
+		// Chance and the total effects together cover at least the whole variance.
+		widest = append(widest, n.ofMean+(terms.All[i]-terms.LeastLeft[i]))
 	}
 	// share leaves out the blocks whose part is unknown. A single run adds its distance from the mean
 	// of its point to both the part and the whole.
-	share := func(parts []float64, inRuns bool) Estimate {
+	share := func(parts, wholes []float64, inRuns bool) Estimate {
 		var above, below []float64
 		for i, part := range parts {
 			more := 0.0
@@ -126,7 +128,7 @@ func estimateChance(terms design.SobolTerms, noise []blockNoise, confidence floa
 			}
 			if finite(part) {
 				above = append(above, part+more)
-				below = append(below, terms.All[i]+more)
+				below = append(below, wholes[i]+more)
 			}
 		}
 		e := studentEstimate(design.ShareOf(above, below), confidence)
@@ -135,15 +137,34 @@ func estimateChance(terms design.SobolTerms, noise []blockNoise, confidence floa
 		return e
 	}
 	estimate := func(inRuns bool) Estimate {
-		if e := share(measured, inRuns); finite(float64(e.StdErr)) {
-			return e
+		if e := share(measured, terms.All, inRuns); finite(float64(e.StdErr)) {
+			return atLeast(e, share(measured, widest, inRuns))
 		}
-		least, most := share(terms.LeastLeft, inRuns).Interval, share(terms.MostLeft, inRuns).Interval
+		least := share(terms.LeastLeft, terms.All, inRuns).Interval
+		most := share(terms.MostLeft, terms.All, inRuns).Interval
+		if least[0] == 1 { // No parameter has any effect.
+			return Estimate{N: len(noise), Mean: 1, Interval: least}
+		}
 		ends := slices.Concat(least[:], most[:])
 		unknown := Number(math.NaN())
 		return Estimate{len(noise), unknown, unknown, [2]Number{slices.Min(ends), slices.Max(ends)}}
 	}
 	return &Chance{InRuns: estimate(true), InMeans: estimate(false)}
+}
+
+// atLeast raises the estimate of a share, and each end of its interval, to those of a lower bound.
+// A large share of chance needs that: it divides two rough estimates of nearly the same variance,
+// while the total effects are precise, since the points behind them share their luck.
+func atLeast(e, bound Estimate) Estimate {
+	if !finite(float64(bound.StdErr)) {
+		return e
+	}
+	interval := [2]Number{max(e.Interval[0], bound.Interval[0]), max(e.Interval[1], bound.Interval[1])}
+	if bound.Mean >= e.Mean {
+		e = bound
+	}
+	e.Interval = interval
+	return e
 }
 
 // chanceColumns are those of Chance.cells.
@@ -193,28 +214,30 @@ func (c *Chance) rows() [][]string {
 	}
 }
 
+// percent prints one of the two shares in percent.
+func (c *Chance) percent(e Estimate) string {
+	if !c.isMeasured() {
+		return boundsText(e.times(100), " "+titles.Percent)
+	}
+	return quantity(e.times(100), " "+titles.Percent)
+}
+
 // cardLines returns what the card of an answer says about chance. c may be nil.
 func (c *Chance) cardLines() []string {
-	percent := func(e Estimate) string {
-		if !c.isMeasured() {
-			return boundsText(e.times(100), " "+titles.Percent)
-		}
-		return quantity(e.times(100), " "+titles.Percent)
-	}
 	switch {
 	case c == nil:
 		return nil
 	case shareText(c.InMeans) == shareText(c.InRuns):
-		return []string{"chance: " + percent(c.InRuns)}
+		return []string{"chance: " + c.percent(c.InRuns)}
 	}
-	return []string{"chance: " + percent(c.InMeans), "chance in a single run: " + percent(c.InRuns)}
+	return []string{"chance: " + c.percent(c.InMeans), "chance in a single run: " + c.percent(c.InRuns)}
 }
 
 // aboutChance explains the shares of chance in the design saltelli.
 func (s *display) aboutChance() string {
 	isBounded := func(of Sensitivity) bool { return of.Chance != nil && !of.Chance.isMeasured() }
 	switch {
-	case s.Design != saltelliDesign:
+	case s.Design != saltelliDesign || len(s.Sensitivity) == 0:
 		return ""
 	case s.Sensitivity[0].Chance == nil:
 		return "The share of chance is unknown, since sweep.common gives all points the same luck."

@@ -297,7 +297,7 @@ func (s *display) printResults(w io.Writer, format string) {
 		outputs = outputs[:min(len(outputs), len(answers))]
 	}
 	switch {
-	case s.Fit != nil || len(s.Sensitivity) > 0:
+	case s.Fit != nil || s.isSensitivity():
 		points = nil // They are only the way to the findings.
 	case s.isSample() && s.Comparison == nil:
 		s.sampleListing().print(w)

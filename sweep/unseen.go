@@ -46,7 +46,10 @@ func (w *writer) boundIfUnseen(name string, o *Output, t *tally) {
 		return
 	}
 	o.Interval = noInterval()
-	o.NonzeroShareHigh = w.Sweep.boundAfter(m.units.N)
+	// The means of antithetic pairs can agree although the runs differ.
+	if m.runs.Max-m.runs.Min <= m.roundingError() {
+		o.NonzeroShareHigh = w.Sweep.boundAfter(m.units.N)
+	}
 }
 
 // boundAfter returns the upper confidence limit of the share of observations that differ from n
