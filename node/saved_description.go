@@ -29,8 +29,7 @@ func (d description) chunk(region int) []byte {
 	return append(le.AppendUint16(nil, uint16(region)), d.encoded...)
 }
 
-// described reads a chunkDescription. If the model was edited since, the region's other chunks go
-// through a converter.
+// described reads a chunkDescription.
 func (g *regionReading) described(data []byte) error {
 	if g.isDescribed {
 		return nil // one program has written all increments
@@ -49,6 +48,22 @@ func (g *regionReading) described(data []byte) error {
 		return err
 	}
 	g.isDescribed = true
+	return g.convertFrom(encoded, region)
+}
+
+// assumeDescription serves a region that has no chunkDescription. Its model must be the present one,
+// but fields that digests leave out are younger than descriptions.
+func (g *regionReading) assumeDescription() error {
+	encoded := g.description().WithoutUndigested()
+	if encoded == nil {
+		return nil
+	}
+	return g.convertFrom(encoded, 0)
+}
+
+// convertFrom sends the region's other chunks through a converter, if the model differs from a
+// stored description.
+func (g *regionReading) convertFrom(encoded []byte, region uint16) error {
 	own := g.description()
 	if bytes.Equal(encoded, own.encoded) {
 		return nil

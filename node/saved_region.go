@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 
 	"github.com/simnode/simnode/internal/program/schema"
 	"github.com/simnode/simnode/sim"
@@ -54,12 +55,18 @@ func (c checkpointReading) readRegion(ctx context.Context, chunks RegionChunks, 
 		kinds:             kindsOf(c.prog),
 		slots:             map[uint32]*[pageOfSlots]slotRead{},
 	}
+	assume := sync.OnceValue(g.assumeDescription)
 	err := joinPieces(chunks)(func(number uint64, kind byte, data []byte) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
 		if kind == chunkDescription {
 			return g.described(data)
+		}
+		if !g.isDescribed {
+			if err := assume(); err != nil {
+				return err
+			}
 		}
 		if err := g.passSchedule(kind, data); err != nil || kind == chunkSchedule {
 			return err

@@ -134,7 +134,7 @@ func (s *service) redraw(c *sim.Context, note script.Note, due sim.Time) sim.Tim
 				c.Now().Sub(began), s.name())
 		}
 		due = began.Add(length)
-	default:
+	case s.law.Draws:
 		c.RefuseFork("the checkpoint does not tell when its services began, so %s cannot be drawn anew: repeat the run "+
 			"with this program and such a service_time, and fork from one of the new checkpoints", s.name())
 	}

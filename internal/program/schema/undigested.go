@@ -66,6 +66,31 @@ func (m *Mapping) StoredUndigested() []Undigested {
 	return all
 }
 
+// WithoutUndigested returns the stored form of the description without the fields that digests
+// leave out. It returns nil if no state has such a field.
+func (d *Description) WithoutUndigested() []byte {
+	c := d.contents
+	c.Types = slices.Clone(c.Types)
+	c.Kinds = slices.Clone(c.Kinds)
+	for i, k := range c.Kinds {
+		state := c.Types[k.State]
+		first := slices.IndexFunc(state.Fields, func(f field) bool {
+			return isUndigested(f.Name) || f.Name == UndigestedList
+		})
+		if first < 0 {
+			continue
+		}
+		state.Size = state.Fields[first].Offset
+		state.Fields = state.Fields[:first]
+		c.Kinds[i].State = typeID(len(c.Types))
+		c.Types = append(c.Types, state)
+	}
+	if len(c.Types) == len(d.Types) {
+		return nil
+	}
+	return (&Description{contents: c}).Encode()
+}
+
 // DiffersUndigested reports whether a field that digests leave out is missing or new. That is no
 // edit of the model. m may be nil.
 func (m *Mapping) DiffersUndigested() bool { return m != nil && m.differsUndigested }
