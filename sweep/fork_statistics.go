@@ -18,7 +18,7 @@ import (
 // warm-up is an override like the user's own. So it is part of the id, and as-run.yaml, parts, jobs
 // and the commands that repeat a run all have it.
 func (s *Sweep) countingFromCheckpoint(cache *scenario.TableCache) (*Sweep, error) {
-	if s.fork == nil {
+	if s.fork == nil || s.Split != nil { // The levels of a splitting count from the start of the run.
 		return s, nil
 	}
 	override := s.Template.WarmUpOfForks(s.fork.At, s.fork.WarmUp)

@@ -69,9 +69,20 @@ func (c Choice) among(where string, list []*checkpoint.Manifest) (*checkpoint.Ma
 	if c.Number == Latest {
 		wanted = fmt.Sprintf("at %v", c.At)
 	}
-	return nil, lacksCheckpoint("%s has no checkpoint %s, only %s: choose one of them, or %w",
+	var idle string
+	if c.liesBeforeClosing(list) {
+		idle = "; even then a run takes none between its last event and its end, so give it an event " +
+			"after that time, such as a rule with at"
+	}
+	return nil, lacksCheckpoint("%s has no checkpoint %s, only %s: choose one of them, or %w%s",
 		archive.Shown(where), wanted, strings.Join(have, ", "),
-		diagnosis.KeepCheckpoints.As("run with --checkpoint-every-sim and --keep-every 1"))
+		diagnosis.KeepCheckpoints.As("run with --checkpoint-every-sim and --keep-every 1"), idle)
+}
+
+// liesBeforeClosing reports whether the checkpoint at the run's end is the first after the chosen time.
+func (c Choice) liesBeforeClosing(list []*checkpoint.Manifest) bool {
+	next := slices.IndexFunc(list, func(m *checkpoint.Manifest) bool { return m.At >= c.At })
+	return c.Number == Latest && next >= 0 && list[next].Closing
 }
 
 func lacksCheckpoint(format string, args ...any) error {

@@ -89,6 +89,33 @@ func TestASweepOfForksCountsFromItsCheckpointUnlessTheScenarioSaysOtherwise(t *t
 	}
 }
 
+func TestASplittingFollowsACounterFromItsValueAtTheCheckpoint(t *testing.T) {
+	spec := forksOf(t, fmt.Sprintf(office, 2, 2), 6*sim.Hour)
+	row := firstFork(t, spec, "sweep.split={series: ticks, levels: [11], effort: 10, every: 1 h}")
+	if got := fmt.Sprint(row.Outputs["probability"]); got != "1" {
+		t.Errorf("11 of 12 ticks are reached with the probability %s", got)
+	}
+}
+
+func TestAForkRefusesToDrawAWaitThatBeganAsInf(t *testing.T) {
+	spec := forksOf(t, `{model: platforms, end: 9 h, params: {x: inf}, platforms: [{template: p}],
+  templates: {p: {process: "wait(params.x)\ncount(n)", rules: [{every: 1 h, do: count(hours)}]}}}`, 4*sim.Hour)
+	spec.Set = []string{"params.x=exponential(1 h)"}
+	s, err := sweep.Load(t.Context(), spec, allModels())
+	check(t, err)
+	if got := s.Replicate(t.Context(), 0, 0, 1).Error; !strings.Contains(got, "began with the duration inf") {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestAMissingCheckpointAfterTheLastEventIsExplained(t *testing.T) {
+	const pump = "{model: platforms, end: 9 h, platforms: [{template: p}], templates: {p: {rules: [{at: %s, do: count(n)}]}}}"
+	_, err := sweep.Load(t.Context(), forksOf(t, fmt.Sprintf(pump, "1 h"), 4*sim.Hour), allModels())
+	wantError(t, err, "none between its last event and its end")
+	_, err = sweep.Load(t.Context(), forksOf(t, fmt.Sprintf(pump, "8 h"), 4*sim.Hour), allModels())
+	check(t, err)
+}
+
 func TestASweepOfForksRefusesARateOverTheWholeRun(t *testing.T) {
 	spec := forksOf(t, fmt.Sprintf(office, 2, 2)+"results: {rate: ticks / end in 1/h}\n", 6*sim.Hour)
 	_, err := sweep.Load(t.Context(), spec, allModels())
