@@ -35,7 +35,7 @@ func (w *wait) recording(length *script.Expr, law *script.Law) *script.Expr {
 	}
 	w.laws = append(w.laws, law)
 	if !w.isPoint { // A point in time is read only at the start.
-		law.Await()
+		law.Decides()
 	}
 	recording, compute := *length, length.Number
 	recording.Number = func(f *script.Frame) float64 {
@@ -59,6 +59,13 @@ func (w *wait) movesBy(move func(*Platform, Retime)) *wait {
 	w.move = move
 	w.isRedrawn = true
 	return w
+}
+
+// keeps notes a value that the part keeps, and that is not the length of a wait.
+func (s *Slot) keeps(value *script.Expr) {
+	if cell := script.KeptCell(value); cell != nil {
+		s.keptTimes = append(s.keptTimes, cell)
+	}
 }
 
 // recordedWaits returns the waits that need a record. All scripts must be compiled.

@@ -106,6 +106,7 @@ func (pr *process) compileWait(t *template, call *script.Wait) *processWait {
 		case c.duration != nil:
 			w.timed = i
 			w.length = c.wait.movesBy(func(p *Platform, to Retime) { pr.moveTimer(p, w, to) })
+			w.length.endEndless = func(p *Platform) { pr.endEndless(p, w) }
 		}
 		w.causes = append(w.causes, c)
 	}
@@ -178,6 +179,8 @@ func (pr *process) compileCause(t *template, call *script.Wait, i int) cause {
 			at.Fail(f, "the duration of the wait: %s", problem)
 		})
 		w := t.newWait(fmt.Sprint(pr.name, ".wait-", call.Number))
+		w.text = call.Text
+		w.readsLocals = slices.Contains(read.Names, "")
 		return cause{duration: w.setLength(duration, law), wait: w}
 	case script.Action:
 		command, _ := e.Command.(*Member)

@@ -35,6 +35,7 @@ func (r *rule) compileRate(t *template) {
 	if !rate.OK() {
 		return
 	}
+	rate.Decides()
 	_, highest := rate.Range()
 	r.when = script.ConstantBool(false)
 	isStepped := rate.Drifts() && rate.Next != nil && math.IsInf(highest, 1)

@@ -104,7 +104,9 @@ func (r *rule) repeats() bool {
 func (r *rule) compileIf(in *scope) *script.Expr {
 	if node := r.node.Get("if"); node.Written() {
 		r.test = in.compiler.scripts.Read(func() *script.Expr {
-			return in.compiler.values.expression(node, in, script.Want{Type: boolType()})
+			test := in.compiler.values.expression(node, in, script.Want{Type: boolType()})
+			test.Decides()
+			return test
 		})
 		return r.test.Expr
 	}

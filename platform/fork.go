@@ -1,6 +1,9 @@
 package platform
 
 import (
+	"slices"
+
+	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -18,7 +21,11 @@ func (w *wait) adapterFrom(was *wait) func(*Platform) {
 		old = sim.FromSeconds(was.length.Number(nil))
 	}
 	switch {
-	case w.isRandom() && (was.isRandom() || w.isMemoryless()):
+	case was.length.Const && old == sim.Forever && w.endEndless != nil:
+		return w.endEndless
+	case w.isRandom() && was.isRandom():
+		return func(p *Platform) { w.beginIfSwitchedOn(p, was) }
+	case w.isRandom() && w.isMemoryless():
 		return func(*Platform) {} // Every fork draws the wait anew.
 	case old == sim.Forever:
 		return nil
@@ -34,6 +41,47 @@ func (w *wait) adapterFrom(was *wait) func(*Platform) {
 			return max(began.Add(length), p.Now())
 		})
 	}
+}
+
+// beginIfSwitchedOn is for a random wait, which every fork draws anew. If its old length could only
+// be inf, the time so far is not its age, just as when a variable switches it on during a run.
+func (w *wait) beginIfSwitchedOn(p *Platform, was *wait) {
+	if w.isMany || w.lawOf(p) != was.lawNumber(0) {
+		return
+	}
+	r, old := w.record.Of(p), was.laws[0]
+	hasInputs := old.Inputs() <= w.laws[0].Inputs()
+	if r.Length == sim.Forever && hasInputs && old.IsEndless(r.inputs(old)) {
+		r.Began = p.Now()
+	}
+}
+
+// endEndless sets the timer of a process that is at a wait whose duration was inf.
+func (pr *process) endEndless(p *Platform, w *processWait) {
+	length, state := w.length.length, pr.state.Of(p)
+	switch {
+	case pr.current(p) != w || pr.isWithdrawing(p, w):
+	case length.Const && sim.FromSeconds(length.Number(nil)) == sim.Forever:
+	case !length.Const || (pr.works != nil && w.isDuration()):
+		p.context.RefuseFork("%s: this wait began with the duration inf, which a fork can only change to a fixed "+
+			"time that does not pause: repeat the run with a long finite time, or sweep from the start", w.Place)
+	default:
+		Reschedule(p, pr.timerOf(w), &state.Timer, max(state.Since.Add(sim.FromSeconds(length.Number(nil))), p.Now()))
+	}
+}
+
+// missesChange reports whether a wait in progress may go on with a value that it has computed before
+// the fork. isChanged tells whether the fork changes what a text refers to.
+func (w *wait) missesChange(was *wait, isChanged func(text string) bool) bool {
+	if w == nil || was == nil {
+		return false
+	}
+	if w.adapterFrom(was) == nil {
+		return w.text == "" || w.readsLocals || isChanged(w.text)
+	}
+	return slices.ContainsFunc(w.laws, func(l *script.Law) bool {
+		return l != nil && ((w.readsLocals && l.NeedsEvent()) || l.SavesAny(isChanged))
+	})
 }
 
 // recordFixed records the waits in progress that had a fixed length, so that the fork draws them.

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -68,8 +69,15 @@ func (f *forkPlanner) Plan(original sim.ForkPlanner, at sim.Time) (plan sim.Fork
 			continue
 		}
 		plan.Changed = distinct(append(plan.Changed, causes...))
-		if err := planChange(&plan, changeName(causes, path), before[path], after[path]); err != nil {
+		name := changeName(causes, path)
+		if err := planChange(&plan, name, before[path], after[path]); err != nil {
 			return plan, err
+		}
+		if missed := compared.missedWaits(before[path], after[path]); at > 0 && missed != nil {
+			plan.Warnings = append(plan.Warnings, warning.Markf(warning.ForkInPart, name,
+				"the change to %s applies only in part: %s goes on with the old value wherever it is in progress: "+
+					"make the length a fixed time, or a distribution of params alone, or sweep from the start",
+				name, strings.Join(missed, " or ")))
 		}
 	}
 	if len(plan.Changed) == 0 {
@@ -140,6 +148,18 @@ func planChange(plan *sim.ForkPlan, name string, was, now forkValue) error {
 			"change from one fixed and finite length to another: keep the value, or sweep from the start", name)
 	}
 	return nil
+}
+
+// missedWaits names the waits of a changed value that the change may not reach while they are in
+// progress.
+func (c *comparison) missedWaits(was, now forkValue) (names []string) {
+	isChanged := func(text string) bool { return len(c.causes(was.node.With(text), now.node.With(text))) > 0 }
+	for i := range min(len(was.waits), len(now.waits)) {
+		if w := now.waits[i]; w.missesChange(was.waits[i], isChanged) {
+			names = append(names, cmp.Or(w.text, "the wait"))
+		}
+	}
+	return distinct(names)
 }
 
 func (t *template) adapter(adapt func(*Platform)) sim.ForkHandler {

@@ -21,6 +21,12 @@ type wait struct {
 	// length and move are nil for the argument of a command.
 	length *script.Expr
 	move   func(p *Platform, to Retime)
+	// text is empty unless the wait is a call in a process. readsLocals is set if its length reads any.
+	text        string
+	readsLocals bool
+	// endEndless is nil unless the wait is in a process. It gives the length to a wait in progress that
+	// had none.
+	endEndless func(*Platform)
 	// isRedrawn is set if some part or rule applies new draws. Otherwise a fork is refused while
 	// such a wait may be in progress.
 	isRedrawn bool
@@ -249,10 +255,10 @@ func (w *wait) refuseUnknown(p *Platform) {
 }
 
 func refuseStoredDraw(p *Platform, draw *script.Place, how string) {
-	p.context.RefuseFork("%s: the time that is drawn here is %s, so all forks would share it: write the distribution "+
-		"in the wait itself, as in wait(exponential(3 min)) or request(hold=exponential(3 min)), and repeat the run; "+
-		"if the time is meant to be known, store a plain number, as in size = exponential(1) and wait(size * 3 min)",
-		draw, how)
+	p.context.RefuseFork("%s: the time that is drawn here is %s, so all forks would share it and what it "+
+		"decides: wait for the distribution itself, as in wait(exponential(3 min)), request(hold=...), a tool's work(...) "+
+		"or the after of a rule or a failure, and repeat the run; if the time is meant to be known, store a plain "+
+		"number, as in size = exponential(1), and write size * 3 min in its place", draw, how)
 }
 
 // refuseIfPending is what a fork does about a wait that nothing draws anew.
@@ -271,7 +277,7 @@ func (w *wait) refuseIfPending(p *Platform) {
 		"another checkpoint, or make this time fixed and put the random part into the after of a rule", l.At)
 }
 
-// refuseHeldDraws refuses a fork of a platform that keeps a drawn time for a later wait.
+// refuseHeldDraws refuses a fork of a platform that holds a drawn time which may yet decide something.
 func (t *template) refuseHeldDraws() {
 	refuseIf := func(draw *script.Place, how string, holds func(*Platform) bool) {
 		if draw == nil {
@@ -284,7 +290,7 @@ func (t *template) refuseHeldDraws() {
 		})
 	}
 	for _, v := range t.vars {
-		refuseIf(v.Cell.AwaitedDraw(), "kept in "+v.Name, v.isSet)
+		refuseIf(v.Cell.DecidingDraw(), "kept in "+v.Name, v.isSet)
 	}
 	for _, pr := range t.processes {
 		for _, w := range pr.waits {
@@ -292,9 +298,15 @@ func (t *template) refuseHeldDraws() {
 			refuseIf(draw, "kept in "+name, func(p *Platform) bool { return pr.current(p) == w })
 		}
 	}
+	always := func(*Platform) bool { return true }
+	for _, s := range t.slots {
+		for _, cell := range s.keptTimes { // A part does not tell when it is done with a value.
+			refuseIf(cell.DecidingDraw(), "passed to "+s.name, always)
+		}
+	}
 	for _, m := range t.world.messages {
 		for _, f := range m.layout.Fields { // A message may be anywhere.
-			refuseIf(f.Cell.AwaitedDraw(), "passed on in "+m.Name+"."+f.Name, func(*Platform) bool { return true })
+			refuseIf(f.Cell.DecidingDraw(), "passed on in "+m.Name+"."+f.Name, always)
 		}
 	}
 }

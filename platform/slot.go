@@ -65,6 +65,8 @@ type Slot struct {
 	failed, repaired Signal[sim.None]
 	// adjustable names the settings that a fork may change.
 	adjustable []string
+	// keptTimes follows the drawn times in its settings and arguments that are no lengths of waits.
+	keptTimes []*script.Cell
 	// followed names the settings that the part follows in time.
 	followed []string
 	// reads holds the parts and services whose members its numbers read.

@@ -34,6 +34,9 @@ func (s *Slot) argument(
 		value, law = s.compiler.scripts.Law(compile)
 	default:
 		value = compile()
+		if m.run != nil && value.Type.Kind != script.Record {
+			s.keeps(value)
+		}
 	}
 	s.compiler.refs.argument(s, value)
 	if limit, bounded := s.limitOf(a.tag, a.Type); bounded && value.OK() {

@@ -253,10 +253,13 @@ func (s *Slot) readNumber(tag reflect.StructTag, node scenario.Node, to formula)
 		return e
 	}
 	isTime := tag.Get("unit") == "s" && !s.part.service
-	if isTime {
+	switch {
+	case isTime:
 		_, law = s.compiler.scripts.Law(compile)
-	} else {
-		compile()
+	case it != nil: // It is computed anew for each record.
+		compile().Decides()
+	default:
+		s.keeps(compile())
 	}
 	if choosesUnit && e.OK() && e.Type.Kind != script.Number {
 		node.Errorf("", "expected a number, not %v", e.Type)
@@ -326,7 +329,9 @@ func (s *Slot) Condition(node scenario.Node) func(p *Platform) bool {
 	if !node.Exists() {
 		return func(*Platform) bool { return false }
 	}
-	holds := s.compiler.values.expression(node, s.template.scope(), script.Want{Type: boolType()}).Bool
+	test := s.compiler.values.expression(node, s.template.scope(), script.Want{Type: boolType()})
+	test.Decides()
+	holds := test.Bool
 	return func(p *Platform) bool { return holds(&p.frame) }
 }
 

@@ -51,7 +51,7 @@ func (u *unit) call(n *syntax.CallExpr, want Want) *Expr {
 	firstOrigin := len(u.origins)
 	e := callee.Call(c)
 	if c.draws {
-		u.noteDraw(c, firstOrigin)
+		u.noteDraw(c, e.Type, firstOrigin)
 	}
 	u.tracing.noteCall(c, callee)
 	switch {

@@ -136,6 +136,7 @@ type unit struct {
 	body              *Expr
 	results           []*exit
 	acted, bareReturn bool
+	deciding          []*Cell // what decides something if the function has effects
 }
 
 // Place is a place in a text.
@@ -233,6 +234,7 @@ func (c *Compiler) Condition(s Source, scope Scope) *Expr {
 
 // awaitable returns a condition, and refuses it if it changes at times that cannot be found.
 func awaitable(e *Expr, at Place) *Expr {
+	e.Decides()
 	if !e.OK() || !e.Drifts() || e.Next != nil {
 		e.Await()
 		return e

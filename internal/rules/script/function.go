@@ -129,6 +129,9 @@ func (u *unit) function(args []*Expr, stores []func(*Frame)) *Expr {
 		u.holdSteps()
 	}
 	body := u.statements(stmts)
+	if u.acted {
+		markDeciding(u.deciding)
+	}
 	run := func(f *Frame) {
 		for _, store := range stores {
 			store(f)

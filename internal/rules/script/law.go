@@ -198,6 +198,11 @@ func bitsOf(x float64) uint64 {
 // Inputs returns the number of words that Save writes.
 func (l *Law) Inputs() int { return len(l.inputs) }
 
+// SavesAny reports whether matches holds for the text of any input.
+func (l *Law) SavesAny(matches func(text string) bool) bool {
+	return slices.ContainsFunc(l.inputs, func(in *input) bool { return matches(in.text) })
+}
+
 // Lasts reports whether the distribution never changes in one platform.
 func (l *Law) Lasts() bool {
 	return !slices.ContainsFunc(l.inputs, func(in *input) bool { return !in.lasts })
@@ -220,6 +225,15 @@ func (l *Law) Save(f *Frame, to []uint64) {
 		f.try(func() { to[i] = in.read(f) })
 		f.Steps = steps
 	}
+}
+
+// IsEndless reports whether the length is known to be inf whatever is drawn, given what Save wrote.
+func (l *Law) IsEndless(saved []uint64) bool {
+	if !l.Draws || l.IsOpaque || l.length.tail == nil {
+		return false
+	}
+	const longerThanAnyRun = 1e30
+	return l.length.tail(&Frame{Slots: make([]uint64, l.At.unit.Slots), saved: saved}, longerThanAnyRun) == 0
 }
 
 // Drawing says which draw of a law is wanted.

@@ -43,14 +43,17 @@ type waiting struct {
 	// firstInLoops is the number of the first wait in the loops around the current statement, or 0
 	// outside loops.
 	firstInLoops int
-	removes      bool
+	// assignedBeforeLoop holds the locals that had a value when the innermost of those loops began.
+	assignedBeforeLoop []*local
+	removes            bool
 }
 
 // enterLoop returns the function to call once the loop is compiled.
-func (w *waiting) enterLoop() (leave func()) {
-	outer := w.firstInLoops
+func (w *waiting) enterLoop(assigned []*local) (leave func()) {
+	outer, outerAssigned := w.firstInLoops, w.assignedBeforeLoop
+	w.assignedBeforeLoop = slices.Clone(assigned)
 	w.firstInLoops = cmp.Or(outer, len(w.waits)+1)
-	return func() { w.firstInLoops = outer }
+	return func() { w.firstInLoops, w.assignedBeforeLoop = outer, outerAssigned }
 }
 
 // Process compiles a script that can wait, or returns nil after a fault. compileWait returns the
@@ -176,13 +179,14 @@ func (u *unit) while(s *syntax.WhileStmt) statement {
 	before := slices.Clip(u.assigned)
 	u.process.endlessLoops++
 	defer func() { u.process.endlessLoops-- }()
-	defer u.process.enterLoop()()
+	defer u.process.enterLoop(u.assigned)()
 
 	var test *Expr
 	var afterTest []*local
 	u.loopsAround++
 	head := u.withWait(s, func() statement {
 		test = u.value(s.Cond, Want{Type: Type{Kind: Bool}})
+		test.Decides()
 		afterTest = slices.Clip(u.assigned)
 		u.assumeOutcome(s.Cond, true)
 		holds := test.Bool
@@ -211,7 +215,7 @@ func (u *unit) waitingLoop(s *syntax.ForStmt, id *syntax.Ident) statement {
 			"a loop that waits cannot go through a list, which may change meanwhile")
 		return nil
 	}
-	defer u.process.enterLoop()()
+	defer u.process.enterLoop(u.assigned)()
 	iterations, _, number, _ := u.loopOver(s.X)
 	u.forgetRecord()
 	before := slices.Clip(u.assigned)

@@ -237,6 +237,9 @@ func (u *unit) read(l *local, at Place) *Expr {
 		return at.Report("set it before the if or the loop", "%s may have no value here", l.field.Name)
 	}
 	l.lastUse = u.waitsSoFar()
+	if u.process != nil && slices.Contains(u.process.assignedBeforeLoop, l) { // The next turn reads it again.
+		l.lastUse = max(l.lastUse, u.process.firstInLoops)
+	}
 	if isTime(l.field.Type) {
 		u.noteOwnOrigin(&l.cell)
 	}
@@ -301,6 +304,9 @@ func (u *unit) assign(s *syntax.AssignStmt) func(*Frame) {
 	if !target.OK() || !value.OK() {
 		return nil
 	}
+	if target.cell == nil && target.Type.Kind != Record { // such as an element of a list
+		value.Decides()
+	}
 	if target.Type.Kind == Number && buildsOnTarget(s) {
 		u.noteAddition(s.LHS, value, nameOf(s.LHS), amountOf(s))
 	}
@@ -349,6 +355,9 @@ func (u *unit) assignLocal(id *syntax.Ident, s *syntax.AssignStmt) func(*Frame) 
 	l.usesTimeOfDay = l.usesTimeOfDay || value.usesTimeOfDay
 	l.mayBeUnknown = l.mayBeUnknown || value.MayBeUnknown
 	l.cell.takes(value)
+	if !isTime(value.Type) && value.Type.Kind != Record {
+		u.decidesBy(value)
+	}
 	l.read = wasRead // x += 1 alone is no use of x
 	return l.slot.store(value)
 }
@@ -408,6 +417,7 @@ func passedOn(e *Expr, at Place) *Expr {
 
 func (u *unit) branch(s *syntax.IfStmt) statement {
 	test := u.Read(func() *Expr { return u.value(s.Cond, Want{Type: Type{Kind: Bool}}) })
+	u.decidesBy(test.Expr)
 	is := test.Bool
 	outer := slices.Clip(u.Tests)
 	before := slices.Clip(u.assigned)
@@ -564,7 +574,9 @@ func (u *unit) loopOver(
 	if call := callOf("range", n); call != nil {
 		c := u.arguments("range", call)
 		c.Takes("count")
-		return c.Arg("count", Type{Kind: Number}), nil, Type{Kind: Number}, 0
+		count = c.Arg("count", Type{Kind: Number})
+		u.decidesBy(count)
+		return count, nil, Type{Kind: Number}, 0
 	}
 	e := u.list(n, "write range(n), or the name of a list")
 	if e.OK() {

@@ -65,10 +65,10 @@ func (w *Wait) Locals() (list []Local) {
 }
 
 // HeldDraw returns the place of a draw whose time a local holds during the wait, and the name of the
-// local, if the process may still wait for that time. It needs all scripts to be compiled.
+// local, if that time may still decide something. It needs all scripts to be compiled.
 func (w *Wait) HeldDraw() (draw *Place, name string) {
 	for _, l := range w.kept {
-		if draw := l.cell.AwaitedDraw(); draw != nil && l.lastUse >= w.Earliest {
+		if draw := l.cell.DecidingDraw(); draw != nil && l.lastUse >= w.Earliest {
 			return draw, l.field.Name
 		}
 	}

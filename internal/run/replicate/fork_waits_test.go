@@ -188,8 +188,43 @@ func TestAChangedDistributionAppliesToTheWaitsInProgress(t *testing.T) {
 	}
 }
 
+func TestAChangeReachesAWaitInProgressOrSaysThatItDoesNot(t *testing.T) {
+	const then, missed = `\ncount(faults)"`, "goes on with the old value"
+	const switched = `uniform(90 min, 110 min) if params.x < inf else inf`
+	const switchedLate = `uniform(130 min, 10 h) if params.x < inf else inf`
+	const failure = `rules: [{on: f.down, do: count(faults)}], parts: {f: {is: failure, after: "`
+	for _, c := range []struct {
+		pump, was, now string
+		// faults is the number between the fork at 9 h and the end at 11 h.
+		faults float64
+		said   string
+	}{
+		{`process: "wait(1 h)\nwait(params.x)` + then, "inf", "590 min", 100, ""},
+		{`process: "wait(1 h)\nwait(params.x)` + then, "inf", "610 min", 0, ""},
+		{`process: "wait(now > 1 d, params.x)` + then, "inf", "2 h", 100, ""},
+		{failure + switched + `"}}`, "inf", "1 h", 100, ""},
+		{failure + switchedLate + `"}}`, "inf", "1 h", 0, ""},
+		{`process: "wait(` + switchedLate + `)` + then, "inf", "1 h", 0, ""},
+		{`process: "size = uniform(1, 2)\nwait(size * params.x)` + then, "20 h", "1 h", 0, "wait(size * params.x) " + missed},
+		{`process: "m = params.x\nwait(uniform(m, 2 * m))` + then, "20 h", "1 h", 0, "wait(uniform(m, 2 * m)) " + missed},
+		{`vars: {k: "uniform(1, 2)"}, ` + failure + `uniform(k * params.x, 3 * params.x)"}}`, "20 h", "1 h", 100, ""},
+		{`vars: {gap: 1 h}, process: "wait(gap)\nwait(params.x)` + then, "20 h", "1 h", 100, ""},
+	} {
+		s := newStudy(t, fmt.Sprintf(changeable, c.was, c.pump, ""))
+		r, err := s.with("params.x=" + c.now).fork(s.snapshot(9 * sim.Hour))
+		check(t, err)
+		said := fmt.Sprint(r.Warnings)
+		if faults(r) != c.faults || !strings.Contains(said, c.said) || strings.Contains(said, missed) != (c.said != "") {
+			t.Errorf("%s, with %s: got %g faults and %s, want %g and %q", c.pump, c.now, faults(r), said, c.faults, c.said)
+		}
+	}
+}
+
 func TestAForkIsRefusedWhileAStoredDrawIsPendingOrHeld(t *testing.T) {
 	const ticket = `parts: {r: {is: resource}, x: {is: ticket, for: r}}, `
+	const store = `parts: {s: {is: store, capacity: 1}}, `
+	const aging = `vars: {life: "uniform(2 h, 3 h)", age: 0 h}, rules: [{every: 1 h, do: age += 1 h}, `
+	const functions = `functions: {retire(t): "if now > t: remove()", overdue(t): "if now > t: return 1\nreturn 0"}, `
 	const stored = "the time that is drawn here is "
 	for _, c := range []struct {
 		pump, want string
@@ -207,11 +242,27 @@ func TestAForkIsRefusedWhileAStoredDrawIsPendingOrHeld(t *testing.T) {
 		{`parts: {x: {is: radio, range: 1 m, delay: "uniform(2 h, 3 h)"}}, rules: [{on: [start, x.ping], do: x.send(ping())}]`,
 			"is still running", 4 * sim.Hour},
 		{`vars: {q: {list: s, max: 2, values: [2 h, 3 h]}}, process: "wait(q[randint(0, 1)])"`, "what else it reads", 4 * sim.Hour},
+		{aging + `{when: age >= life, do: count(n)}]`, stored + "kept in life", 0},
+		{aging + `{every: 1 h, if: age >= life, do: count(n)}]`, stored + "kept in life", 0},
+		{aging + `{every: 1 h, do: "if age >= life: remove()"}]`, stored + "kept in life", 4 * sim.Hour},
+		{aging + `{every: 1 h, do: "worn = age >= life\nif worn: count(n)"}]`, stored + "kept in life", 0},
+		{aging + `{every: 1 h, do: "retire(life)"}]`, stored + "kept in life", 4 * sim.Hour},
+		{`process: "life = uniform(2 h, 3 h)\nwhile now < life: wait(1 h)\nwait(9 h)"`, stored + "kept in life", 4 * sim.Hour},
+		{`process: "life = uniform(2 h, 3 h)\nfor i in range(life / 1 h): wait(1 h)"`, stored + "kept in life", 4 * sim.Hour},
+		{`parts: {s: {is: store, capacity: 9 h, level: "uniform(2 h, 3 h)", drain: 1}}`, stored + "passed to s", 0},
+		{`vars: {life: "uniform(2 h, 3 h)"}, parts: {s: {is: store, capacity: 1, drain: 1 / life}}`, stored + "kept in life", 0},
+		{store + `process: "life = uniform(2 h, 3 h)\ns.set_drain(1 / life)\nwait(s.empty)"`, stored + "passed to s", 0},
+		{store + `process: "size = uniform(2, 3)\ns.set_drain(1 / (size * 1 h))\nwait(s.empty)"`, "", 0},
+		{store + `process: "s.set_drain(uniform(0.1/h, 0.2/h))\nwait(s.empty)"`, "", 0},
+		{`process: "due = uniform(2 h, 3 h)\nwait(2 h)\nobserve(n, 1 if now > due else 0)\nobserve(m, overdue(due))"`, "", 0},
+		{aging + `{every: 1 h, record: ages, columns: {worn: now > life}}]`, "", 0},
+		{`process: "while true:\n  x = uniform(2 h, 3 h)\n  if x > 150 min: count(n)\n  wait(2 h)"`, "", 0},
 		{`vars: {size: "uniform(2, 3)"}, process: "wait(size * 1 h)"`, "", 0},
 		{`vars: {mean: "uniform(2 h, 3 h)"}, process: "wait(weibull(mean, 2))"`, "", 0},
 		{`vars: {noise: "uniform(2 h, 3 h)"}, rules: [{at: 5 h, do: "observe(n, noise)"}]`, "", 0},
 	} {
-		s := newStudy(t, "{model: platforms, end: 20 h, messages: {ping: {}}, platforms: [{template: pump}], templates: {pump: {"+c.pump+"}}}")
+		s := newStudy(t, "{model: platforms, end: 20 h, messages: {ping: {}}, platforms: [{template: pump}], "+functions+
+			"templates: {pump: {"+c.pump+"}}}")
 		_, err := s.fork(s.snapshot(sim.Hour))
 		if (err == nil) != (c.want == "") || (err != nil && !(usage.Is(err) && strings.Contains(err.Error(), c.want))) {
 			t.Errorf("%s: got %v, want %q", c.pump, err, c.want)
