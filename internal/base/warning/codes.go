@@ -104,7 +104,7 @@ func Kinds() []Kind {
 		{Refused, biasing, "Work that an earlier release has stored has a fault for which new work is refused."},
 		{EarlierRules, biasing, "A stored run keeps defaults or a scenario that have since changed, or lacks a correction of your own model."},
 		{EditedModel, biasing, "An edit does not take full effect in a stored run."},
-		{ForkInPart, biasing, "A fork's change to a Go model applies only in part."},
+		{ForkInPart, biasing, "A fork's change applies only in part."},
 		{ForkStart, harmless, "Forks start at another time, or with other files, than expected."},
 
 		{Unrepeatable, biasing, "A repeated run gives another answer."},
