@@ -117,7 +117,8 @@ func (c *localRun) eachChunk(t sim.Time, take func(region int, chunk ImageChunk)
 	defer k.Abandon()
 	errs := make([]error, len(k.regions))
 	c.w.eachRegion(func(i int, _ *region) {
-		k.regions[i].phase = eventsPhase // only this program reads the image, so it needs no description
+		take(i, ImageChunk{Number: k.number, Kind: chunkOfImage})
+		k.regions[i].phase = eventsPhase
 		one := Capture{scheduler: k.scheduler, number: k.number, at: t, regions: k.regions[i : i+1], final: true}
 		one.backlog = k.backlog
 		_, errs[i] = one.Write(func(region int, kind byte, data []byte) error {

@@ -24,7 +24,7 @@ const (
 	// newest applies.
 	ChunkRegion byte = 3
 	// chunkDescription names the program's declarations, and is the first chunk of each increment.
-	// Images that a run takes of itself and the checkpoints of earlier releases have none.
+	// The checkpoints of the earliest releases have none.
 	chunkDescription byte = 5
 	// chunkPiece holds leading bytes of a chunk that exceeds maxChunkPiece. The next chunk of another
 	// kind holds the last bytes, and gives the kind of the whole.
@@ -32,6 +32,9 @@ const (
 	// chunkSchedule describes the events of setup, and follows the chunkDescription. The checkpoints
 	// of earlier releases have none.
 	chunkSchedule byte = 7
+	// chunkOfImage is empty, and takes the place of the chunkDescription in an image that a run takes
+	// of itself. Only the same program reads such an image.
+	chunkOfImage byte = 8
 )
 
 // chunkSize is the size in bytes at which a chunk is full.

@@ -51,8 +51,8 @@ func (g *regionReading) described(data []byte) error {
 	return g.convertFrom(encoded, region)
 }
 
-// assumeDescription serves a region that has no chunkDescription. Its model must be the present one,
-// but fields that digests leave out are younger than descriptions.
+// assumeDescription serves a region from a release that stored no descriptions. Its model must be
+// the present one, but fields that digests leave out are younger than descriptions.
 func (g *regionReading) assumeDescription() error {
 	encoded := g.description().WithoutUndigested()
 	if encoded == nil {

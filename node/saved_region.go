@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 
 	"github.com/simnode/simnode/internal/program/schema"
 	"github.com/simnode/simnode/sim"
@@ -55,16 +54,20 @@ func (c checkpointReading) readRegion(ctx context.Context, chunks RegionChunks, 
 		kinds:             kindsOf(c.prog),
 		slots:             map[uint32]*[pageOfSlots]slotRead{},
 	}
-	assume := sync.OnceValue(g.assumeDescription)
+	isFirst := true
 	err := joinPieces(chunks)(func(number uint64, kind byte, data []byte) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if kind == chunkDescription {
+		wasFirst := isFirst
+		isFirst = false
+		switch {
+		case kind == chunkDescription:
 			return g.described(data)
-		}
-		if !g.isDescribed {
-			if err := assume(); err != nil {
+		case kind == chunkOfImage:
+			return nil
+		case wasFirst:
+			if err := g.assumeDescription(); err != nil {
 				return err
 			}
 		}

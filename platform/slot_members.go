@@ -399,7 +399,8 @@ func (s *Slot) compileArguments(m *Member, c *script.Call, size uintptr) (
 		}
 		if m.takesTime(a) && c.Has(a.Name) {
 			w := m.waitOf(a.Name)
-			if value = w.recording(value, law); w.laws[len(w.laws)-1] == nil {
+			value = w.recording(value, law)
+			if w.laws[len(w.laws)-1] == nil {
 				stores = append(stores, w.forgetUnlessMany)
 			}
 		}

@@ -100,7 +100,9 @@ func (c *concluder) aboutBest() string {
 }
 
 func (c *concluder) aboutLeader(answer string, contest *contest, leader int) string {
-	name, title, value := c.name(leader), c.title(answer), c.value(answer, leader)
+	name := c.name(leader)
+	title := c.title(answer)
+	value := c.value(answer, leader)
 	if slices.ContainsFunc(c.listed, func(index int) bool { return !finite(c.mean(answer, index)) }) {
 		title += " among those with a value"
 	}

@@ -235,7 +235,8 @@ func (c *sampler) addTerms(sample *sampleStats, r Row) {
 			numerator = number(r.output(of.numerator))
 			denominator = number(r.output(of.denominator))
 		}
-		if draw := &sample.outcomes[i].draw; finite(numerator) && finite(denominator) {
+		if finite(numerator) && finite(denominator) {
+			draw := &sample.outcomes[i].draw
 			draw.numerator += numerator
 			draw.denominator += denominator
 			draw.hasValue = true

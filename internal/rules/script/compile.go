@@ -322,7 +322,9 @@ func FitsAnyUnit(e *Expr) bool {
 
 // expr compiles an expression of any type; want only chooses among the meanings of a name.
 func (u *unit) expr(n syntax.Expr, want Want) (e *Expr) {
-	fleetingBefore, drawsBefore, firstOrigin := u.fleetingUses, u.draws, len(u.origins)
+	fleetingBefore := u.fleetingUses
+	drawsBefore := u.draws
+	firstOrigin := len(u.origins)
 	defer func() {
 		u.depth--
 		if r := recover(); r != nil {

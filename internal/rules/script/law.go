@@ -91,7 +91,9 @@ func (u *unit) traced(n syntax.Expr, want Want) *Expr {
 	if t.unit == nil {
 		t.unit = u
 	}
-	before, inputs, draws := t.counts, len(t.law.inputs), u.draws
+	before := t.counts
+	inputs := len(t.law.inputs)
+	draws := u.draws
 	e := u.node(n, want)
 	hasDrawn := u.draws > draws
 	id, isName := n.(*syntax.Ident)
@@ -153,8 +155,9 @@ func (t *tracing) noteCall(c *Call, callee *Expr) {
 // reader returns e, except that a fork gets the saved value with an index.
 func (in *input) reader(e *Expr, index int) *Expr {
 	reader := *e
-	switch number, is, handle := e.Number, e.Bool, e.Handle; e.Type.Kind {
+	switch e.Type.Kind {
 	case Number:
+		number := e.Number
 		in.read = func(f *Frame) uint64 { return bitsOf(number(f)) }
 		reader.Number = func(f *Frame) float64 {
 			if f != nil && f.saved != nil {
@@ -163,6 +166,7 @@ func (in *input) reader(e *Expr, index int) *Expr {
 			return number(f)
 		}
 	case Bool:
+		is := e.Bool
 		in.read = func(f *Frame) uint64 {
 			if is(f) {
 				return 1
@@ -176,6 +180,7 @@ func (in *input) reader(e *Expr, index int) *Expr {
 			return is(f)
 		}
 	default:
+		handle := e.Handle
 		in.read = handle
 		reader.Handle = func(f *Frame) uint64 {
 			if f != nil && f.saved != nil {
@@ -257,7 +262,10 @@ func (l *Law) Draw(f *Frame, d Drawing) (length sim.Duration, ok bool) {
 	if len(d.Saved) > 0 {
 		f.saved = d.Saved
 	}
-	defer func() { f.Rand, f.Steps, f.saved = stream, steps, nil }()
+	defer func() {
+		f.Rand, f.Steps = stream, steps
+		f.saved = nil
+	}()
 	if _, high := l.length.Range(); sim.FromSeconds(high) < d.Least {
 		return d.Least, true
 	}

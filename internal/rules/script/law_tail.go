@@ -108,7 +108,8 @@ func uniformTail(p [3]float64, x float64) float64 {
 }
 
 func triangularTail(p [3]float64, x float64) float64 {
-	low, mode, high := p[0], p[1], p[2]
+	low, high := p[0], p[2]
+	mode := p[1]
 	switch {
 	case x >= high:
 		return math.Inf(-1)

@@ -109,7 +109,7 @@ func TestParamsOfBuiltInModelsTakeEffectOrAreRefused(t *testing.T) {
 		"crowd":            "end=10 s;people=200;group_radius=5 m;surveyed=50",
 		"epidemic-world":   "end=4 d;infected=30;exact=100;travel=0.2;decay=1",
 		"grid-fault":       "",
-		"grid-rbts2":       "end=365 d;faults_per_km_year=10;transformer_faults_per_year=1;transient=0.3;plan=recloser",
+		"grid-rbts2":       "end=340 d;faults_per_km_year=10;transformer_faults_per_year=1;transient=0.3;plan=recloser",
 		"ising":            "end=3 s;side=12;warmup=1 s;work=1",
 		"life-r-pentomino": "generations=20;report=[20];width=40;height=40;column=9;row=9",
 		"phold":            "end=4 s;entities=600;destinations=spatial",
@@ -132,6 +132,14 @@ func TestParamsOfBuiltInModelsTakeEffectOrAreRefused(t *testing.T) {
 			changeEachNumber(t, s)
 		})
 	}
+}
+
+func TestAForkOfADistributionNetworkIsRefusedDuringARepair(t *testing.T) {
+	s := study{t, "../../../scenarios/grid-rbts2.yaml", scenario.Options{Models: allModels()}, 1}
+	s = s.with("end=365 d", "params.faults_per_km_year=10", "params.transformer_faults_per_year=1",
+		"params.transient=0.3", "params.plan=recloser")
+	_, err := s.fork(s.snapshot(90 * sim.Day))
+	wantError(t, err, "line S27 is under repair")
 }
 
 func changeEachNumber(t *testing.T, s study) {

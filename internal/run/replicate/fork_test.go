@@ -11,6 +11,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/program/schema"
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/run/replicate"
 	"github.com/simnode/simnode/internal/saved"
@@ -52,6 +53,14 @@ func (s study) setup() replicate.Setup {
 	return v.Program
 }
 
+// descriptionChunk returns the chunk with which the first region of a stored checkpoint begins. A
+// fork needs it if its changes add fields to a state.
+func descriptionChunk(p *sim.Program) node.ImageChunk {
+	const kind = 5
+	uncompressedRegion0 := []byte{0, 0, 0}
+	return node.ImageChunk{Number: 1, Kind: kind, Data: append(uncompressedRegion0, schema.OfEntities(p).Encode()...)}
+}
+
 // snapshot runs the scenario in memory up to a time.
 func (s study) snapshot(at sim.Duration) *replicate.Snapshot {
 	t := s.t
@@ -65,6 +74,7 @@ func (s study) snapshot(at sim.Duration) *replicate.Snapshot {
 	check(t, stepper.Advance(sim.Time(at)))
 	regions, err := stepper.Image()
 	check(t, err)
+	regions.Regions[0][0] = descriptionChunk(p)
 	image := saved.Image{Image: *regions, Model: p.Model.Name, ModelVersion: p.Model.Version, Seed: fmt.Sprint(s.seed), Set: s.options.Set}
 	image.Recording, err = recorder.Save()
 	check(t, err)
