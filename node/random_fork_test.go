@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/lbts"
@@ -49,6 +50,26 @@ func (r refFork) Scheduled() (own []sim.Message) {
 		}
 	}
 	return own
+}
+
+func (r refFork) StateOf(kind uint16, id sim.EntityID) unsafe.Pointer {
+	e := r.ents[id]
+	if e == nil || e.gone || e.kind != kind {
+		return nil
+	}
+	return e.state.At(0)
+}
+
+func (r refFork) Refuse(reason string) { panic(reason) }
+
+// visitInFork reads the entities that an agent knows, if they have its kind. It reads only a field
+// that no fork handler changes.
+func visitInFork[S any](a agent, k sim.Kind[S], as func(*sim.Context, *S) agent) {
+	for _, id := range a.Known {
+		if other := sim.StateInFork(a.c, k, id); other != nil {
+			a.fold(uint64(id) + uint64(as(a.c, other).Kin))
+		}
+	}
 }
 
 // runReferenceFork runs a program up to a time, and from there with the next seed.

@@ -358,7 +358,10 @@ func handleAll[S any](m *randomModel, k sim.Kind[S], as func(*sim.Context, *S) a
 		as(c, s).start()
 		changeTurns(c, s, 1)
 	})
-	sim.OnFork(k, func(c *sim.Context, s *S) { as(c, s).onFork() })
+	sim.OnFork(k, func(c *sim.Context, s *S) {
+		visitInFork(as(c, s), k, as)
+		as(c, s).onFork()
+	})
 	sim.Handle(k, m.tick, func(c *sim.Context, s *S, _ sim.None) {
 		as(c, s).onTick()
 		changeTurns(c, s, 0.1)

@@ -189,7 +189,8 @@ func (h *editHistory) compare(
 }
 
 // disturb may cut the new file of rows as a kill does, and fails some of its runs. It then tells the
-// table what is stored.
+// table what is stored. The rows forget their workers, since the program that checks a worker becomes
+// the author of the run that it repeats.
 func (h *editHistory) disturb(program string, part Part) {
 	files, err := filepath.Glob(filepath.Join(h.out, ledgerDir, "*.rows"))
 	check(h, err)
@@ -197,7 +198,9 @@ func (h *editHistory) disturb(program string, part Part) {
 		h.noted[path] = true
 		content, err := os.ReadFile(path)
 		check(h, err)
-		lines := slices.Collect(bytes.Lines(content))
+		lines := slices.DeleteFunc(slices.Collect(bytes.Lines(content)), func(line []byte) bool {
+			return bytes.Contains(line, []byte(`"confirms":`))
+		})
 		var torn, kept []byte
 		if n := 1 + h.random.IntN(2*len(lines)); n < len(lines) {
 			torn = lines[n][:len(lines[n])/2]
@@ -209,6 +212,7 @@ func (h *editHistory) disturb(program string, part Part) {
 			var r Row
 			_, _, data, _ := decodeLine(line)
 			check(h, json.Unmarshal(data, &r))
+			r.After = WorkerPast{}
 			if r.Build == program && h.random.IntN(5) == 0 {
 				r = Row{Point: r.Point, Replication: r.Replication, Key: r.Key, Build: r.Build, Error: "a fault of this program"}
 			}
