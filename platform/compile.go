@@ -63,8 +63,6 @@ type compiler struct {
 	currentRule *rule
 	// settingInputs collects those of the setting that is being compiled. Otherwise it is nil.
 	settingInputs *settingInputs
-	// redrawn holds the exponential draws whose waits a fork draws anew.
-	redrawn map[script.Place]bool
 	// singleUse is set if a part or service in the scenario is not reusable.
 	singleUse bool
 	// hasEnd is set if the scenario gives an end. Otherwise a service may set one.
