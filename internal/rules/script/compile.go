@@ -322,8 +322,7 @@ func FitsAnyUnit(e *Expr) bool {
 
 // expr compiles an expression of any type; want only chooses among the meanings of a name.
 func (u *unit) expr(n syntax.Expr, want Want) (e *Expr) {
-	fleetingBefore := u.fleetingUses
-	drawsBefore := u.draws
+	fleetingBefore, drawsBefore := u.fleetingUses, u.draws
 	firstOrigin := len(u.origins)
 	defer func() {
 		u.depth--
