@@ -182,7 +182,7 @@ func TestJointIntervalsAndCandidatesHoldTogether(t *testing.T) {
 		t.Logf("common %v: of 500, all plain hold in %d, all joint in %d, a best is kept in %d, the ninth is alone in %d",
 			common, plain, joint, kept, alone)
 		// The test of a verdict has two sides, so it drops a best point in at most 2.5 % of the sweeps.
-		if plain > 425 || joint < 465 || joint > 495 || kept < 480 || alone < 495 {
+		if plain > 425 || joint < 465 || joint > 495 || kept < 480 || kept > 496 || alone < 499 {
 			t.Fail()
 		}
 	}
