@@ -27,6 +27,8 @@ const (
 	lockFile = ".simnode-lock"
 )
 
+var errNotExclusive = errors.New("cannot create a hard link or a lock")
+
 // dirBucket is a bucket in a directory, with one file per object.
 type dirBucket struct {
 	// dir is an absolute path.
@@ -109,8 +111,8 @@ func (b *dirBucket) moveIfAbsent(ctx context.Context, from, to string) (exists b
 		err = errors.New("the file system has no locks")
 	}
 	if err != nil {
-		return false, cmp.Or(ctx.Err(), fmt.Errorf("cannot create a hard link or a lock, so two runs could overwrite "+
-			"each other's checkpoints: use another file system, or an object store by its URL: %w", err))
+		return false, cmp.Or(ctx.Err(), fmt.Errorf("%w, so two runs could overwrite each other's checkpoints: "+
+			"use another file system, or an object store by its URL: %w", errNotExclusive, err))
 	}
 	if _, err := os.Lstat(to); !errors.Is(err, fs.ErrNotExist) {
 		return err == nil, err

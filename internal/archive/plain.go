@@ -2,6 +2,7 @@ package archive
 
 import (
 	"context"
+	"errors"
 	"io"
 	"slices"
 	"strings"
@@ -51,6 +52,20 @@ func (a *Archive) Put(ctx context.Context, key string, content io.ReaderAt, size
 		return err
 	})
 	return err
+}
+
+// Create stores an object unless it exists, and reports whether it has done so. Only one of several
+// concurrent callers succeeds, unless the store ignores conditional writes, or its file system has
+// neither hard links nor locks. A call whose answer was lost may report false for its own object.
+func (a *Archive) Create(ctx context.Context, key string, content []byte) (bool, error) {
+	size := int64(len(content))
+	exists, err := a.put(ctx, key, size, false, writeBytes(content))
+	if errors.Is(err, errNotExclusive) {
+		if exists, err = a.exists(ctx, key); err == nil && !exists {
+			_, err = a.put(ctx, key, size, true, writeBytes(content))
+		}
+	}
+	return err == nil && !exists, err
 }
 
 // Delete removes an object. A missing object is not an error.
