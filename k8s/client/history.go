@@ -44,7 +44,7 @@ func ownerOf(records []attempts.Record) study.Owner {
 
 // awaitsResults reports whether the last job has yet to store its results, so that those at the
 // place are an earlier job's. The attempts of earlier releases do not tell. code is the exit code
-// of a pod that has stored them.
+// of a pod that has stored or found them.
 func awaitsResults(records []attempts.Record, code int) bool {
 	if len(records) == 0 || records[len(records)-1].Builds == nil {
 		return false
@@ -52,7 +52,7 @@ func awaitsResults(records []attempts.Record, code int) bool {
 	last := records[len(records)-1]
 	history := attempts.History{Records: records}
 	return !slices.ContainsFunc(history.Latest(last.Job), func(r attempts.Record) bool {
-		hasResults := r.End != nil && r.End.Code == code && !r.Unmerged
+		hasResults := r.End != nil && r.End.Code == code && (!r.Unmerged || r.Complete)
 		return hasResults && programOf(r).Is(programOf(last))
 	})
 }

@@ -185,6 +185,7 @@ func TestResultsOfAnEarlierJobAreNotThoseOfTheLast(t *testing.T) {
 		{Stopped, union(run, fileSet{summaryKey: partialSummary}, by("b", attempt(2, "k", "town-0", codeStopped, "")))},
 		{Partial, union(run, fileSet{summaryKey: partialSummary}, by("b", attempt(2, "k", "town-0", codeInterrupted, "")))},
 		{Stopped, union(sweep, onePart)},
+		{Done, union(sweep, edited(onePart, func(r *attempts.Record) { r.Complete = true }))},
 		{Done, union(sweep, onePart, by("b", attempt(3, "k", "part-1", 0, "")))},
 	} {
 		dir := t.TempDir()

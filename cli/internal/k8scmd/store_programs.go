@@ -133,19 +133,24 @@ func authorOfRun(ctx context.Context, results string) (none study.Program, _ err
 	return author, nil
 }
 
-// authorOfSweep returns the program of the part that has finished last. If the results also have
-// runs of other programs, the sweep's summary says so itself.
-func authorOfSweep(ctx context.Context, results string) (none study.Program, _ error) {
+// authorOfSweep returns the program of the part that has merged last. If the records of late parts
+// have displaced that part's, they stand in for it. If the results also have runs of other programs,
+// the sweep's summary says so itself.
+func authorOfSweep(ctx context.Context, results string) (author study.Program, _ error) {
 	history, err := attempts.Read(ctx, results)
 	if err != nil {
-		return none, err
+		return author, err
 	}
 	for _, r := range slices.Backward(history.Records) {
-		if r.End != nil && r.End.Code == command.Done && !r.Unmerged {
+		switch {
+		case r.End == nil || r.End.Code != command.Done:
+		case !r.Unmerged:
 			return study.Program{Builds: r.Builds, Commit: r.Commit}, nil
+		case r.Complete:
+			author = study.Program{Builds: r.Builds, Commit: r.Commit}
 		}
 	}
-	return none, nil
+	return author, nil
 }
 
 // storedRun is what the spot check needs of a run that ranks have archived.

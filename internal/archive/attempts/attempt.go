@@ -190,6 +190,14 @@ func (a *Attempt) SetUnmerged() {
 	})
 }
 
+// SetComplete sets Record.Complete, which is stored with the next write.
+func (a *Attempt) SetComplete() {
+	a.update(func(r *Record) bool {
+		r.Complete = true
+		return false
+	})
+}
+
 // Note stores a line that starts with the time and says why a rank leaves its cluster.
 func (a *Attempt) Note(note string) {
 	await(a.update(func(r *Record) bool {

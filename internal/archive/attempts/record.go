@@ -42,6 +42,8 @@ type Record struct {
 	Rebuilt bool `json:"rebuilt,omitempty"`
 	// Unmerged is set if a part is done, but has left the results to another part.
 	Unmerged bool `json:"unmerged,omitempty"`
+	// Complete is set if a part has found the results of its sweep, which another has written.
+	Complete bool `json:"complete,omitempty"`
 	// End is nil if the process is still running, was killed or has crashed.
 	End *End `json:"end,omitempty"`
 }
