@@ -20,14 +20,52 @@ import (
 	"github.com/simnode/simnode/sweep/internal/workers"
 )
 
-// ledgerCheckpoints holds the checkpoints of the runs of an execution. A checkpoint only saves
-// time: a run whose checkpoint is lost, or cannot be used, begins again and has the same row.
-// Its methods are safe for concurrent use.
+// CheckpointStore keeps the checkpoints of runs by name. It is for simnode itself, and must be safe
+// for concurrent use.
+type CheckpointStore interface {
+	// Put stores the file at path, and may move it.
+	Put(ctx context.Context, name, path string) error
+	// Fetch copies a checkpoint to a file. If the checkpoint is gone, Fetch returns nil: the worker
+	// then finds no usable file, and begins the run again.
+	Fetch(ctx context.Context, name, path string) error
+	// Delete ignores errors, since whoever finishes the sweep tries again.
+	Delete(ctx context.Context, name string)
+}
+
+// inLedger is the CheckpointStore of a sweep's output.
+type inLedger struct{ store *outputStore }
+
+func (s inLedger) Put(ctx context.Context, name, path string) error {
+	return s.store.putFile(ctx, ledgerDir+"/"+name, path)
+}
+
+func (s inLedger) Fetch(ctx context.Context, name, path string) error {
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, secret.Private)
+	if err != nil {
+		return err
+	}
+	err = errors.Join(s.store.Get(ctx, ledgerDir+"/"+name, f), f.Close())
+	if archive.IsMissing(err) {
+		return nil
+	}
+	return err
+}
+
+func (s inLedger) Delete(ctx context.Context, name string) {
+	_ = s.store.Delete(ctx, ledgerDir+"/"+name)
+}
+
+// ledgerCheckpoints holds the checkpoints of the runs of a pool. A checkpoint only saves time: a
+// run whose checkpoint is lost, or cannot be used, begins again and has the same row. Its methods
+// are safe for concurrent use.
 type ledgerCheckpoints struct {
 	sweep  *Sweep
+	place  CheckpointStore
+	review *Review
+	// store and ledger are nil on the node of a cluster, whose leader stores the rows.
 	store  *outputStore
 	ledger *fileLedger
-	// isMirrored is set if the ledger's directory is only a copy of an object store.
+	// isMirrored is set unless the workers write into the very directory that place keeps.
 	isMirrored bool
 	build      string
 	orders     checkpointOrders
@@ -53,6 +91,7 @@ func (e *execution) openCheckpoints() *ledgerCheckpoints {
 	}
 	l := &ledgerCheckpoints{
 		sweep: e.Sweep, store: e.store, ledger: e.ledger, isMirrored: e.dir != e.Out, build: e.build,
+		place: inLedger{e.store}, review: e.ledger.review,
 		orders: checkpointOrders{usualSchedule(), e.ledger.dir, e.id}, notify: e.Notify,
 		usable: map[int][]runCheckpoint{}, files: map[workers.RunID][]string{}, spent: map[string]string{},
 	}
@@ -113,7 +152,7 @@ func (l *ledgerCheckpoints) mayContinue(c runCheckpoint, task Row) bool {
 	task.Corrections = c.corrections
 	task.Rules = c.rules
 	task.Arithmetic = arithmetic.Of(l.sweep.Template.Model)
-	return !l.ledger.review.IsOutdated(task)
+	return !l.review.IsOutdated(task)
 }
 
 func (l *ledgerCheckpoints) withThisBuild(authors []string) []string {
@@ -131,12 +170,7 @@ func (l *ledgerCheckpoints) fetch(ctx context.Context, c runCheckpoint) (path st
 		return path, func() {}, nil
 	}
 	release = func() { _ = os.Remove(path) }
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, secret.Private)
-	if err != nil {
-		return "", nil, err
-	}
-	// The worker reports a checkpoint that another process has removed, as it does a damaged one.
-	if err := errors.Join(l.store.Get(ctx, ledgerDir+"/"+c.name, f), f.Close()); err != nil && !archive.IsMissing(err) {
+	if err := l.place.Fetch(ctx, c.name, path); err != nil {
 		release()
 		return "", nil, err
 	}
@@ -175,7 +209,7 @@ func (l *ledgerCheckpoints) take(ctx context.Context, path string, c runCheckpoi
 func (l *ledgerCheckpoints) put(ctx context.Context, path, name string) error {
 	defer os.Remove(path)
 	if l.isMirrored {
-		return l.store.putFile(ctx, ledgerDir+"/"+name, path)
+		return l.place.Put(ctx, name, path)
 	}
 	if err := os.Rename(path, filepath.Join(l.orders.Dir, name)); err != nil {
 		return err
@@ -285,10 +319,9 @@ func (l *ledgerCheckpoints) settle(ctx context.Context, share Part, isFinished b
 	l.remove(ctx, names)
 }
 
-// remove ignores errors, since whoever next finishes the sweep tries again.
 func (l *ledgerCheckpoints) remove(ctx context.Context, names []string) {
 	for _, name := range names {
-		_ = l.store.Delete(ctx, ledgerDir+"/"+name)
+		l.place.Delete(ctx, name)
 	}
 }
 

@@ -120,7 +120,8 @@ func TestSpentCheckpointsGoWithoutAListingOfTheLedger(t *testing.T) {
 	store, err := openForWriting(t.Context(), bucket.URL("study"))
 	check(t, err)
 	defer store.Close()
-	l := &ledgerCheckpoints{store: store, spent: map[string]string{"a": "sent.rows", "b": "unsent.rows"}}
+	l := &ledgerCheckpoints{store: store, place: inLedger{store}}
+	l.spent = map[string]string{"a": "sent.rows", "b": "unsent.rows"}
 	l.removeSpent(t.Context())
 	delete(objects, "study/ledger/a")
 	if cost := bucket.TakeCost(); cost != (s3test.Cost{Requests: 3}) || !maps.Equal(objects, bucket.Objects()) {
