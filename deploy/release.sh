@@ -65,6 +65,9 @@ pack_source() {
 	local name=simnode_${version#v}_source
 	mkdir -p "$work/$name"
 	source_files | tar -cf - --null -T - | tar -C "$work/$name" -xf -
+	# Go does not know the version of a module that a directory replaces, so the source must say it.
+	local marked=internal/base/version/version.go
+	sed "s/^var release .*/var release = \"$version\"/" $marked >"$work/$name/$marked"
 	tar -C "$work" -czf "$work/dist/$name.tar.gz" "$name"
 }
 

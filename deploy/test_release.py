@@ -66,6 +66,7 @@ def test_a_release_is_complete(tmp_path: Path, is_clone: bool) -> None:
     assert b"](" not in program["README.md"], "the archive has no page to link to"
     source = files_of(dist / "simnode_7.8.9_source.tar.gz")
     assert "go.mod" in source
+    assert b'\nvar release = "v7.8.9"\n' in source["internal/base/version/version.go"]
     assert not source.keys() & {"certs/ca.key", "untracked.txt"}
     assert (dist / "SHA256SUMS").read_text().count("7.8.9") == 3
 

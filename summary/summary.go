@@ -93,6 +93,9 @@ type Summary struct {
 	Title string `json:"title,omitempty"`
 	// ShownUnits has, by their paths, the first answers that are shown with a unit.
 	ShownUnits map[string]ShownUnit `json:"shown_units,omitempty"`
+	// Programs says what the programs that have computed the run were built from. It is nil for a
+	// built-in model.
+	Programs []Origin `json:"programs,omitempty"`
 	// OtherProgram is the first line of a job whose nodes have another build of a user's model than
 	// its client.
 	OtherProgram string `json:"other_program,omitempty"`

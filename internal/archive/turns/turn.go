@@ -16,6 +16,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/version"
 )
 
 // Suffix follows the build in the name of a stored turn.
@@ -60,6 +62,9 @@ type Turn struct {
 	// Taken maps the name of each adopted work to its Extent at the adoption. Taken is nil in the
 	// turns of release 1.2, which adopt all work of their Builds.
 	Taken map[string]int64 `json:"taken"`
+	// Origins says what the programs of a sweep's rows were built from. The releases up to 1.4 store
+	// none.
+	Origins []version.Origin `json:"origins,omitempty"`
 }
 
 // Alone returns the turn of a program that has adopted nothing.

@@ -3,7 +3,6 @@ package version
 
 import (
 	"cmp"
-	"fmt"
 	"runtime"
 	"runtime/debug"
 	"slices"
@@ -18,17 +17,29 @@ const Number = "1.4.0"
 
 const module = "github.com/simnode/simnode"
 
-// release replaces the version if the linker sets it, as make release VERSION=v1.2.3 does.
+// release is the version of a release of simnode, and empty in a checkout. deploy/release.sh sets
+// it with the linker, and edits this line in the source archive.
 var release string
 
-// String returns the version, such as "v1.2.0, commit 0123456789ab, go1.26.0 linux/amd64".
-func String() string { return describe(buildInfo()) }
+const platform = runtime.GOOS + "/" + runtime.GOARCH
 
-// Program returns the import path of the main package with its version.
-func Program() string {
-	info := buildInfo()
-	return cmp.Or(info.Path, "simnode") + " " + describe(info)
+// String returns the version, such as "v1.2.0, commit 0123456789ab, go1.26.0 linux/amd64". For a
+// user's program, it also has the module, the release of simnode and the flags of the build.
+func String() string {
+	text := description() + " " + platform
+	if buildInfo().Main.Path != module {
+		text += ", built with " + ThisOrigin().Flags
+	}
+	return text
 }
+
+// Program returns the import path of the main package with its version. It ends with the platform.
+func Program() string { return SharedProgram() + " " + platform }
+
+// SharedProgram is Program without the platform, and so the same in all builds of a program.
+func SharedProgram() string { return cmp.Or(buildInfo().Path, "simnode") + " " + description() }
+
+var description = sync.OnceValue(func() string { return describe(buildInfo(), release) })
 
 // Commit returns the commit that holds all of this program's models, or "" if it is unknown. It is
 // known only for simnode's own program, since a user's program may take models from outside its
@@ -78,20 +89,26 @@ func versionOf(main debug.Module) string {
 	return main.Version
 }
 
-func describe(info *debug.BuildInfo) string {
-	version := cmp.Or(release, versionOf(info.Main))
-	commit := ""
-	changed := ""
-	for _, s := range info.Settings {
-		switch {
-		case s.Key == "vcs.revision":
-			commit = s.Value[:min(len(s.Value), 12)]
-		case s.Key == "vcs.modified" && s.Value == "true":
-			changed = " (modified)"
-		}
+// describe names the sources of a program, and its Go. release is as the variable.
+func describe(info *debug.BuildInfo, release string) string {
+	o := originOf(info, release)
+	isSimnode := info.Main.Path == module
+	text := versionOf(info.Main)
+	if isSimnode {
+		text = cmp.Or(release, text)
+	} else {
+		text += ", module " + o.Module
 	}
-	if commit != "" {
-		version += ", commit " + commit + changed
+	if commit := setting(info, "vcs.revision"); commit != "" {
+		text += ", commit " + commit[:min(len(commit), 12)]
+	} else if !isSimnode && o.Revision == unknown {
+		text += ", revision unknown"
 	}
-	return fmt.Sprintf("%s, %s %s/%s", version, runtime.Version(), runtime.GOOS, runtime.GOARCH)
+	if o.Source == "modified" {
+		text += " (modified)"
+	}
+	if !isSimnode {
+		text += ", simnode " + o.Simnode
+	}
+	return text + ", " + o.Go
 }

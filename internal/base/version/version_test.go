@@ -77,12 +77,15 @@ func TestOnlySimnodesOwnSourceHasItsNumber(t *testing.T) {
 }
 
 func TestVersionNamesReleaseCommitAndGo(t *testing.T) {
-	info := &debug.BuildInfo{Main: debug.Module{Version: "v1.2.3"}, Settings: []debug.BuildSetting{
-		{Key: "vcs.revision", Value: "0123456789abcdef"}, {Key: "vcs.modified", Value: "true"}}}
-	if got := describe(info); !strings.HasPrefix(got, "v1.2.3, commit 0123456789ab (modified), go1.") {
-		t.Error(got)
-	}
-	if got := describe(&debug.BuildInfo{}); !strings.HasPrefix(got, "(development), go1.") {
-		t.Error(got)
+	stamp := []debug.BuildSetting{{Key: "vcs.revision", Value: "0123456789abcdef"}, {Key: "vcs.modified", Value: "true"}}
+	for want, info := range map[string]*debug.BuildInfo{
+		"v9.8.7, commit 0123456789ab (modified), go1.": {Main: debug.Module{Path: module}, Settings: stamp},
+		"v1.2.3, module bell, commit 0123456789ab (modified), simnode v9.8.7, go1.": {
+			Main: debug.Module{Path: "bell", Version: "v1.2.3"}, Settings: stamp},
+		"(development), module unknown, revision unknown, simnode v9.8.7, go1.": {},
+	} {
+		if got := describe(info, "v9.8.7"); !strings.HasPrefix(got, want) {
+			t.Errorf("got %s, want %s", got, want)
+		}
 	}
 }

@@ -18,10 +18,14 @@ type Build struct {
 	Hash string `json:"hash"`
 	// Commit is version.Commit.
 	Commit string `json:"commit,omitempty"`
+	// Origin is nil for the releases up to 1.4, and in the rows of a sweep.
+	Origin *version.Origin `json:"origin,omitempty"`
 }
 
 // ThisBuild returns the build of the running program.
-func ThisBuild() Build { return Build{Hash: version.Build(), Commit: version.Commit()} }
+func ThisBuild() Build {
+	return Build{Hash: version.Build(), Commit: version.Commit(), Origin: new(version.ThisOrigin())}
+}
 
 // String names the build. Builds with the same name have the same models.
 func (b Build) String() string {
@@ -43,6 +47,16 @@ func Listed(builds []Build) (hashes []string) {
 		}
 	}
 	return hashes
+}
+
+// Origins returns the origins that some builds have stored.
+func Origins(builds []Build) (known []version.Origin) {
+	for _, b := range builds {
+		if b.Origin != nil {
+			known = append(known, *b.Origin)
+		}
+	}
+	return known
 }
 
 // programName is String, but gives all builds of this program the name of the running one.
@@ -117,7 +131,7 @@ func (s *Sample) Hashes() (hashes []string) {
 	return hashes
 }
 
-func (s *Sample) ownBuild() Build { return Build{Hash: s.Build, Commit: s.Commit} }
+func (s *Sample) ownBuild() Build { return Build{Hash: s.Build, Commit: s.Commit, Origin: s.Origin} }
 
 // hasBuild reports whether the build with the given hash is among Builds.
 func (s *Sample) hasBuild(hash string) bool {

@@ -26,6 +26,8 @@ type Sample struct {
 	Program string `json:"program"`
 	// Commit is version.Commit.
 	Commit string `json:"commit,omitempty"`
+	// Origin is that of Build. Older samples have none.
+	Origin *version.Origin `json:"origin,omitempty"`
 	// Model is the name of the model. Older samples have none, and no ModelVersion.
 	Model        string `json:"model,omitempty"`
 	ModelVersion int    `json:"model_version,omitempty"`
@@ -73,6 +75,7 @@ func identify(m sim.Model) *Sample {
 		Build:        version.Build(),
 		Program:      version.Program(),
 		Commit:       version.Commit(),
+		Origin:       new(version.ThisOrigin()),
 		Model:        m.Name,
 		ModelVersion: m.Version,
 		Corrections:  len(m.Corrections),
