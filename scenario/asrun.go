@@ -46,6 +46,8 @@ type AsRun struct {
 	shown    func(name string) string
 	// defaults is nil unless the scenario comes from a bundle.
 	defaults *defaults
+	// listed is nil unless the scenario is itself an as-run.yaml.
+	listed listedDefaults
 	// earlierSeeds is the result of hasEarlierSeeds.
 	earlierSeeds bool
 }
@@ -84,6 +86,7 @@ func LoadAsRun(path string, o Options) (*Scenario, *AsRun, error) {
 	a.shown, a.large = f.files.shown, files.largeTables()
 	a.sheets = files.sheets
 	a.earlierSeeds = l.earlierSeeds
+	a.listed = l.listed
 	if packed, ok := f.files.(packedScenario); ok {
 		a.options.Tables = packed.store
 	} else if o.Tables == nil {
@@ -111,7 +114,7 @@ func BundleAsRun(bundle []byte, o Options) (*AsRun, error) {
 func (u *bundleSource) asRun(o Options) *AsRun {
 	return &AsRun{path: u.path, text: u.scenario, options: o, verbatim: isVerbatim(u), files: u.files,
 		large: u.large, sheets: u.index.Sheets, shown: u.shown, defaults: u.index.Defaults,
-		earlierSeeds: u.index.hasEarlierSeeds()}
+		listed: u.index.Listed, earlierSeeds: u.index.hasEarlierSeeds()}
 }
 
 // inputs describes the input files in the order of their names. A copy's name has no directory, so
@@ -213,6 +216,7 @@ func (a *AsRun) overridden() (*loader, error) {
 	o := a.options
 	l := newLoader(nil, a.path, o)
 	l.stored = a.defaults
+	l.listed = a.listed
 	l.earlierSeeds = a.earlierSeeds
 	if l.root = parseYAML(l.file, migrateText(a.text, l.isSpared()), &l.problemList); l.root == nil {
 		return nil, l.err()
@@ -256,9 +260,6 @@ func (a *AsRun) render(inputs []asRunInput) ([]byte, error) {
 		if e := l.root.Get(key); e != nil {
 			w.WriteString(e.Block("", a.path))
 		}
-		if key == "params" {
-			l.writeDefaults(w)
-		}
 	}
 	fmt.Fprintf(w, "\n%s:\n  program: %s\n", asRunKey, yamltree.Quote(version.Program()))
 	fmt.Fprintf(w, "  model_version: %d\n", l.scenario.Model.Version)
@@ -274,6 +275,7 @@ func (a *AsRun) render(inputs []asRunInput) ([]byte, error) {
 	if a.verbatim {
 		fmt.Fprintf(w, "  verbatim: true  # tables are plain CSV, as an earlier release read them\n")
 	}
+	l.writeDefaults(w)
 	if len(inputs) > 0 {
 		fmt.Fprintf(w, "  inputs:  # read from their copies in %s\n", asrun.Inputs)
 	}
@@ -285,20 +287,4 @@ func (a *AsRun) render(inputs []asRunInput) ([]byte, error) {
 		}
 	}
 	return w.Bytes(), nil
-}
-
-// writeDefaults writes the default of each parameter that was not given. It writes them as
-// comments, because a model may treat a given value differently.
-func (l *loader) writeDefaults(w io.Writer) {
-	vary := l.root.Present("sweep").Present("vary")
-	if l.root.Present("sweep").Present("table") != nil {
-		fmt.Fprintf(w, "# In a sweep, the columns of sweep.table override the specified values and defaults.\n")
-	}
-	for _, f := range l.fields {
-		given := l.givenParam(f.name) != nil || vary.Get("params."+f.name) != nil
-		if given || f.defaultText == "" {
-			continue
-		}
-		fmt.Fprintf(w, "# default: params.%s: %s\n", f.name, l.defaultEntry(f).Value.Flow())
-	}
 }

@@ -34,6 +34,8 @@ type asRunSource struct {
 	verbatim bool
 	// from is AsRun.From.
 	from string
+	// listed is never nil.
+	listed listedDefaults
 }
 
 // ForkedFrom returns the checkpoint that the as-run.yaml of a sweep names, and "" for any other path.
@@ -69,7 +71,9 @@ func openAsRun(f *scenarioFile, fresh string) (*scenarioFile, error) {
 		Verbatim bool         `yaml:"verbatim"`
 		From     string       `yaml:"from"`
 	}
-	if n := parseYAML(f.path, slices.Concat(blank(before), section), &r); n == nil || r.count > 0 {
+	root := parseYAML(f.path, slices.Concat(blank(before), section), &r)
+	listed := readListedDefaults(root.Present(asRunKey), before, &r)
+	if root == nil || r.count > 0 {
 		return nil, r.err()
 	}
 	if err := yamltext.Unmarshal(slices.Concat(blank(before), section), &parsed); err != nil {
@@ -82,7 +86,7 @@ func openAsRun(f *scenarioFile, fresh string) (*scenarioFile, error) {
 	copies := slices.DeleteFunc(parsed[asRunKey].Inputs, func(in asRunInput) bool {
 		return in.Name == fresh || in.Name == workbook
 	})
-	files := asRunSource{f.files, copies, parsed[asRunKey].Verbatim, parsed[asRunKey].From}
+	files := asRunSource{f.files, copies, parsed[asRunKey].Verbatim, parsed[asRunKey].From, listed}
 	return &scenarioFile{f.path, slices.Concat(before, blank(section), after), files}, nil
 }
 

@@ -51,7 +51,7 @@ func TestAsRunRepeatsTheScenarioWithoutItsFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, line := range []string{"radars: 5  # overridden\n", "plain: 1\n", "seed: 9 ", "program: ",
-		"# default: params.", stored.Hash([]byte("bob$"))} {
+		"\n    params.", stored.Hash([]byte("bob$"))} {
 		if !strings.Contains(text, line) {
 			t.Errorf("no %q in\n%s", line, text)
 		}

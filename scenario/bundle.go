@@ -77,6 +77,9 @@ type contents struct {
 	Sheets sheetChoices `json:"sheets,omitempty"`
 	// Defaults is nil in the bundles of earlier releases, which also overlook it.
 	Defaults *defaults `json:"defaults,omitempty"`
+	// Listed is empty unless the scenario is an as-run.yaml. Unlike Defaults, it also holds for a new
+	// run of the packed scenario.
+	Listed listedDefaults `json:"listed_defaults,omitempty"`
 }
 
 // format returns the oldest format that can hold the contents.
@@ -155,6 +158,7 @@ func pack(path string, scenario []byte, files *keepingSource) ([]byte, error) {
 	c.Corrections = files.corrections
 	c.Sheets = files.sheets
 	c.Defaults = files.defaults
+	c.Listed = listedIn(files)
 	return c.pack(scenario, files.kept)
 }
 

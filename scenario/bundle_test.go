@@ -112,7 +112,7 @@ func TestBundleProblemsAreThoseOfTheFiles(t *testing.T) {
 	if want == nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v\nwant %v", got, want)
 	}
-	data := mustArchive(t, contents{1, path, []packedFile{{"data/../a.csv", filepath.Join(filepath.Dir(path), "a.csv")}, {"deep/p.rle", "p"}}, true, nil, nil, nil, nil},
+	data := mustArchive(t, contents{1, path, []packedFile{{"data/../a.csv", filepath.Join(filepath.Dir(path), "a.csv")}, {"deep/p.rle", "p"}}, true, nil, nil, nil, nil, nil},
 		bundled, "iata,latitude,longitude\nA,x,2\n", "bob$")
 	if _, got := LoadBundle(data, Options{Models: testModels()}); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v\nwant %v", got, want)
@@ -170,7 +170,7 @@ func compress(t testing.TB, fill func(*tar.Writer)) []byte {
 
 func TestDamagedBundles(t *testing.T) {
 	whole := mustPack(t, filepath.Join(bundledFiles(t), "s.yaml"), Options{Models: testModels()}).Data
-	list := func(files ...packedFile) contents { return contents{1, "s.yaml", files, true, nil, nil, nil, nil} }
+	list := func(files ...packedFile) contents { return contents{1, "s.yaml", files, true, nil, nil, nil, nil, nil} }
 	link := compress(t, func(w *tar.Writer) {
 		_ = w.WriteHeader(&tar.Header{Typeflag: tar.TypeSymlink, Name: contentsEntry, Linkname: "/etc/passwd"})
 	})
@@ -189,7 +189,7 @@ func TestDamagedBundles(t *testing.T) {
 		"no list":      {huge, "its contents.json cannot be read: unexpected end of JSON input"},
 		"other format": {mustArchive(t, contents{Format: 2, Scenario: "s"}, "x"), "it has format 2, but this program reads format 1"},
 		"no path":      {mustArchive(t, contents{Format: 1}, "x"), "its scenario name has 0 bytes"},
-		"long path": {mustArchive(t, contents{1, strings.Repeat("x", maxShownName+1), nil, true, nil, nil, nil, nil}, "x"),
+		"long path": {mustArchive(t, contents{1, strings.Repeat("x", maxShownName+1), nil, true, nil, nil, nil, nil, nil}, "x"),
 			"its scenario name has 8193 bytes"},
 		"no scenario": {mustArchive(t, list()), "it ends before scenario.yaml"},
 		"large scenario": {mustArchive(t, list(), strings.Repeat("#", yamltree.MaxBytes+1)),
@@ -220,7 +220,7 @@ func TestBundleThatUnpacksTooLargeIsRefused(t *testing.T) {
 		t.Skip("unpacks 512 MiB")
 	}
 	data := compress(t, func(w *tar.Writer) {
-		list, err := json.Marshal(contents{1, "s.yaml", []packedFile{{"a", "a"}, {"b", "b"}}, true, nil, nil, nil, nil})
+		list, err := json.Marshal(contents{1, "s.yaml", []packedFile{{"a", "a"}, {"b", "b"}}, true, nil, nil, nil, nil, nil})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -303,8 +303,8 @@ func FuzzBundle(f *testing.F) {
 	whole := mustPack(f, filepath.Join(bundledFiles(f), "s.yaml"), Options{Models: testModels()}).Data
 	f.Add(whole)
 	f.Add(whole[:len(whole)-5])
-	f.Add(mustArchive(f, contents{1, "s", nil, true, nil, nil, nil, nil}, plainParam))
-	f.Add(mustArchive(f, contents{1, "s", []packedFile{{"a.csv", "a.csv"}}, true, nil, nil, nil, nil}, withTable, "iata\n"))
+	f.Add(mustArchive(f, contents{1, "s", nil, true, nil, nil, nil, nil, nil}, plainParam))
+	f.Add(mustArchive(f, contents{1, "s", []packedFile{{"a.csv", "a.csv"}}, true, nil, nil, nil, nil, nil}, withTable, "iata\n"))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		_, err := LoadBundle(data, Options{Models: testModels()})
 		checkError(t, err)

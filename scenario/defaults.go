@@ -60,6 +60,10 @@ type setupDefaults struct {
 type defaultsState struct {
 	// stored is nil for a new run, and for a run of a release that stored no defaults.
 	stored *defaults
+	// listed is nil unless the scenario is an as-run.yaml. Its defaults go before those of stored.
+	listed listedDefaults
+	// replacedDefaults holds the model's own default for each path that takes another from listed.
+	replacedDefaults map[string]string
 	// newDefaults holds the model's own default for each path that keeps a stored one.
 	newDefaults map[string]string
 	// chosen is nil until the setup has succeeded.
@@ -153,13 +157,12 @@ func (l *loader) keepDefaults() {
 	l.newDefaults = map[string]string{}
 	for path, f := range l.declaredFields() {
 		was := l.stored.Fields[path].Default
-		if was == nil || (f.optional && *was == f.defaultText) {
+		_, isListed := l.listed[path]
+		if was == nil || isListed || (f.optional && *was == f.defaultText) {
 			continue
 		}
 		l.newDefaults[path] = f.defaultText
-		f.defaultText = *was
-		f.hasDefault = true
-		f.optional = true
+		f.setDefault(*was)
 	}
 }
 

@@ -165,6 +165,7 @@ func (c *comparison) compare(strictness Strictness) error {
 		return fmt.Errorf("the version of model %s was %d and is now %d", model.Name, was, model.Version)
 	}
 	c.compareNodes("", c.was.loader.root, c.now.loader.root)
+	c.compareListedDefaults()
 	// Which files are read also depends on the program, so only a setup shows whether they matter.
 	unpaired := c.compareFiles()
 	if len(c.differences) == 0 && strictness == SameResults {

@@ -207,6 +207,7 @@ func (c contents) earlierForms() iter.Seq[*contents] {
 	const mostTried = 8 // A bundle from a client may list any number.
 	corrections := c.Corrections[:min(len(c.Corrections), mostTried)]
 	c.Defaults = nil
+	c.Listed = nil
 	c.Sheets = nil
 	c.Corrections = nil
 	forms := []*contents{new(c)}

@@ -54,7 +54,7 @@ func newLoader(files source, path string, o Options) *loader {
 	return &loader{
 		binder:        binder{tree: tree{file: path}, files: files, options: o},
 		scenario:      &Scenario{Path: path, Set: o.Set},
-		defaultsState: defaultsState{stored: storedDefaults(files)},
+		defaultsState: defaultsState{stored: storedDefaults(files), listed: listedIn(files)},
 	}
 }
 
@@ -182,6 +182,7 @@ func (l *loader) run() {
 func (l *loader) reviewStored() bool {
 	before := l.count
 	l.reviewExample()
+	l.reviewListedDefaults()
 	l.reviewFields()
 	l.reviewNewParams()
 	return l.count == before
@@ -221,6 +222,7 @@ func (l *loader) readModel() bool {
 		if l.hasSections {
 			l.declareParams()
 		}
+		l.takeListedDefaults()
 		l.keepDefaults()
 		l.noteWrittenParams()
 		return true
