@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -37,6 +38,8 @@ type runCheckpoint struct {
 	at  sim.Time
 	// wall is how long the engine has run, in all processes.
 	wall time.Duration
+	// processor is the run's processor time in all processes, or 0 if that is unknown.
+	processor time.Duration
 	// corrections and rules are as in a Row.
 	corrections int
 	rules       ruleset.Version
@@ -52,8 +55,12 @@ func runPrefix(sweep string, run workers.RunID) string {
 }
 
 func (c runCheckpoint) fileName() string {
-	return fmt.Sprintf("%s%s-%d-%d-%d-%d-%d-%s%s", runPrefix(c.sweep, c.run), c.key, int64(c.at),
-		c.wall.Milliseconds(), c.corrections, c.rules, c.past, strings.Join(c.authors, "-"), checkpointSuffix)
+	times := fmt.Sprint(c.wall.Milliseconds())
+	if c.processor > 0 {
+		times += fmt.Sprint("_", max(c.processor.Milliseconds(), 1))
+	}
+	return fmt.Sprintf("%s%s-%d-%s-%d-%d-%d-%s%s", runPrefix(c.sweep, c.run), c.key, int64(c.at),
+		times, c.corrections, c.rules, c.past, strings.Join(c.authors, "-"), checkpointSuffix)
 }
 
 // parseCheckpoint reads the name of a checkpoint, which may be unfinished.
@@ -68,17 +75,20 @@ func parseCheckpoint(name string) (c runCheckpoint, ok bool) {
 		return c, false
 	}
 	ok = true
-	number := func(field int) int64 {
-		n, err := strconv.ParseInt(fields[field], 10, 64)
+	parse := func(text string) int64 {
+		n, err := strconv.ParseInt(text, 10, 64)
 		ok = ok && err == nil
 		return n
 	}
+	number := func(field int) int64 { return parse(fields[field]) }
 	run := workers.RunID{Point: int(number(1)), Replication: int(number(2))}
 	c = runCheckpoint{name: name, sweep: fields[0], run: run}
 	if isFinished {
 		c.key = fields[3]
 		c.at = sim.Time(number(4))
-		c.wall = time.Duration(number(5)) * time.Millisecond
+		wall, processor, _ := strings.Cut(fields[5], "_")
+		c.wall = time.Duration(parse(wall)) * time.Millisecond
+		c.processor = time.Duration(parse(cmp.Or(processor, "0"))) * time.Millisecond
 		c.corrections = int(number(6))
 		c.rules = ruleset.Version(number(7))
 		c.past = workers.Past(number(8))

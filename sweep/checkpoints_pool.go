@@ -61,11 +61,12 @@ func (p *Pool) runOrContinue(ctx context.Context, process *workers.Process, b ba
 		return reply{}, errBeginAgain
 	}
 	r.Wall += run.from.wall
+	r.Row.Usage = r.Row.Usage.continuing(*run.from)
+	r.Row.encoded = nil
 	r.past = max(r.past, run.from.past)
 	if run.from.past > workers.NoRuns && !p.isBuiltIn {
 		// The worker that has begun the run is unknown, so only the run itself can vouch for it.
 		r.Row.After = WorkerPast{Worker: newWorkerName(), Runs: 1}
-		r.Row.encoded = nil
 	}
 	r.Row = r.Row.continuing(*run.from)
 	return r, nil
@@ -141,10 +142,11 @@ func (run *runInProgress) describe(note checkpointNote) runCheckpoint {
 	c := runCheckpoint{
 		sweep: s.id, run: runOf(task), key: s.checkpointKey(task), at: note.At, wall: note.Wall,
 		corrections: len(s.Template.Model.Corrections), rules: max(s.rules(), ruleset.Spared),
-		past: run.past, authors: []string{l.build},
+		past: run.past, authors: []string{l.build}, processor: note.Processor,
 	}
 	if from := run.from; from != nil {
 		c.wall += from.wall
+		c.processor = sumIfKnown(c.processor, from.processor)
 		c.corrections = min(c.corrections, from.corrections)
 		c.past = max(c.past, from.past)
 		c.authors = l.withThisBuild(from.authors)

@@ -56,6 +56,8 @@ type checkpointNote struct {
 	// At is its simulated time, and Wall is how long the engine has run since the run last continued.
 	At   sim.Time
 	Wall time.Duration
+	// Processor is the run's processor time since it last continued, or 0 if that is unknown.
+	Processor time.Duration
 	// Unwritten says why a checkpoint could not be written.
 	Unwritten string
 }
@@ -68,6 +70,7 @@ type runSaver struct {
 	checkpointOrders
 	parent *workers.Parent
 	stop   context.CancelFunc
+	meter  *usageMeter
 	// watching is nil unless the parent's input is watched. It is closed when input comes or ends.
 	watching chan struct{}
 
@@ -159,6 +162,7 @@ func (s *runSaver) save(at sim.Time, write func(path string) error) {
 	case err != nil:
 		note = checkpointNote{Unwritten: err.Error()}
 	}
+	note.Processor = s.meter.sinceStart(processorTime())
 	s.mu.Lock()
 	s.run.file = note.Checkpoint
 	s.run.next = time.Now().Add(s.pause(time.Since(run.began), time.Since(began)))

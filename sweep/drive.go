@@ -74,6 +74,8 @@ type Drive struct {
 
 	// lacksTables, unless nil, is called for each stored run whose tables are missing.
 	lacksTables func()
+	// onPoint, unless nil, gets the tally of each point that enters the results. mu is held.
+	onPoint func(point int, t *tally)
 	// family, unless nil, has the runs that other designs have stored.
 	family *family
 	course fitCourse
@@ -260,6 +262,9 @@ func (d *Drive) recordPoint(point, n int, t *tally) error {
 		d.addNetwork(name)
 	}
 	d.narrowColumns(t)
+	if d.onPoint != nil {
+		d.onPoint(point, t)
+	}
 	return checkCount(d.columns)
 }
 

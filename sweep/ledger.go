@@ -58,7 +58,9 @@ type fileLedger struct {
 
 	mu    sync.Mutex
 	index map[spanKey][]span
-	file  *os.File
+	// ends has, by point, the replication after the last one in the index.
+	ends map[int]int
+	file *os.File
 	// size is the length that the file will have once unwritten is written.
 	size int64
 	// unwritten holds the last lines of the file, which wait for a write.
@@ -82,7 +84,7 @@ type span struct {
 }
 
 func newFileLedger(dir, prefix string) *fileLedger {
-	return &fileLedger{dir: dir, prefix: prefix, index: map[spanKey][]span{}}
+	return &fileLedger{dir: dir, prefix: prefix, index: map[spanKey][]span{}, ends: map[int]int{}}
 }
 
 // newLedger returns a ledger in dir that shows only the rows which count for the sweep.
@@ -161,6 +163,7 @@ func (l *fileLedger) scan(name string, see func(point int, data []byte)) error {
 }
 
 func (l *fileLedger) addToIndex(point, replication int, line span) {
+	l.ends[point] = max(l.ends[point], replication+1)
 	key := spanKey{point, replication / spanSize}
 	if spans := l.index[key]; len(spans) > 0 && spans[len(spans)-1].name == line.name {
 		spans[len(spans)-1].to = line.to

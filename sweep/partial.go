@@ -33,8 +33,7 @@ func (d *Drive) recordUnfinished(ctx context.Context) error {
 }
 
 // eachRow calls f, in order, with the rows of a point before replication n. A finished point must
-// have all of these rows. For an unfinished point, f gets the failed and the reusable rows, up to
-// the first range of rowsAtOnce that has no rows.
+// have all of these rows. For an unfinished point, f gets the failed and the reusable rows.
 func (d *Drive) eachRow(ctx context.Context, point, n int, f func(Row) error) error {
 	return d.eachRange(ctx, point, n, func(rows []Row) error {
 		for _, r := range rows {
@@ -48,8 +47,30 @@ func (d *Drive) eachRow(ctx context.Context, point, n int, f func(Row) error) er
 
 // eachRange is eachRow, but passes f up to rowsAtOnce rows at a time.
 func (d *Drive) eachRange(ctx context.Context, point, n int, f func([]Row) error) error {
+	return d.eachRangeFrom(ctx, point, 0, n, f)
+}
+
+// gappedLedger is a Ledger whose rows can have gaps of any size, since parts compute them. The rows
+// of any other Ledger end at the first range of rowsAtOnce that has none.
+type gappedLedger interface {
+	// endOf returns the replication after the last one of a point that has a row, or 0.
+	endOf(point int) int
+}
+
+func (l *fileLedger) endOf(point int) int {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.ends[point]
+}
+
+// eachRangeFrom is eachRange for the replications in [first, n).
+func (d *Drive) eachRangeFrom(ctx context.Context, point, first, n int, f func([]Row) error) error {
 	s, finished := d.Sweep, d.counts[point] > 0 && !d.unfinished[point]
-	for from := 0; from < n; from += s.rowsAtOnce() {
+	gapped, hasGaps := d.Ledger.(gappedLedger)
+	if hasGaps && !finished {
+		n = min(n, gapped.endOf(point))
+	}
+	for from := first; from < n; from += s.rowsAtOnce() {
 		to := min(from+s.rowsAtOnce(), n)
 		rows, err := d.Ledger.Read(point, from, to)
 		switch err = cmp.Or(err, ctx.Err()); {
@@ -57,6 +78,8 @@ func (d *Drive) eachRange(ctx context.Context, point, n int, f func([]Row) error
 			return err
 		case finished && len(rows) != to-from:
 			return fmt.Errorf("rows of point %d have disappeared from the ledger: run the command again", point)
+		case len(rows) == 0 && hasGaps:
+			continue
 		case len(rows) == 0:
 			return nil
 		}

@@ -93,7 +93,9 @@ func (p *Pool) Timing() Timing { return p.watch.timing(time.Now()) }
 // Run is a Runner.
 func (p *Pool) Run(ctx context.Context, point int, replications []int, done func(Row) error) error {
 	return p.run(ctx, Row{Point: point}, replications, func(r Row) error {
-		r.encoded = nil // the caller may change the row
+		// The caller may change the row, and a cluster keeps rows in its log and among its results.
+		r.encoded = nil
+		r.Usage = RunUsage{}
 		return done(r)
 	})
 }
@@ -101,6 +103,7 @@ func (p *Pool) Run(ctx context.Context, point int, replications []int, done func
 // run is Run for the point of a row, from which all rows start.
 func (p *Pool) run(ctx context.Context, like Row, replications []int, done func(Row) error) error {
 	like = like.ofThisBuild()
+	like.Usage.Host = thisHost()
 	like.At = p.sweep.Template.Position(like.Point)
 	group, ctx := errgroup.WithContext(ctx)
 	todo := &workers.Pending{Point: like.Point, Replications: replications, OthersAreBusy: p.hasSuccessors(like.Point)}
@@ -238,6 +241,7 @@ func (p *Pool) replicate(ctx context.Context, w *workers.Worker, b batch) (reply
 				continue
 			case errors.Is(err, workers.ErrTimeout):
 				r = reply{Row: task.timedOut(p.sweep.Timeout).heldUpBy(dead.Stuck), Wall: p.sweep.Timeout}
+				r.Row.Usage.Wall = r.Wall
 			case dead.WasStarved && !alone:
 				p.notify(fmt.Sprintf("%s was %s: repeating it alone", task.name(), dead.Reason))
 				alone = true

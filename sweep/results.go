@@ -263,8 +263,12 @@ func putResult(ctx context.Context, to *archive.Archive, dir, name string) error
 	return storeError(resultstore.Put(ctx, to, name, file))
 }
 
-// noteUsed records whose rows are behind the results in Out.
+// noteUsed records which sweep and whose rows are behind the results in Out.
 func (e *execution) noteUsed(ctx context.Context) error {
+	mark, _ := e.resultsMark(nil)
+	if err := e.store.write(ctx, writtenFile, mark); err != nil {
+		return err
+	}
 	if e.counted != nil {
 		return e.store.write(ctx, usedFile, e.counted.Turn)
 	}

@@ -106,6 +106,8 @@ type Row struct {
 	Build string `json:"build,omitempty"`
 	// Commit is the commit of that executable, if it is known to hold the model.
 	Commit string `json:"commit,omitempty"`
+	// Usage is zero in older rows, and in those of a cluster.
+	Usage RunUsage `json:"usage,omitzero"`
 
 	// combined has the builds of the rows that combine has merged into this one.
 	combined []spotcheck.Build
@@ -151,6 +153,9 @@ func (r Row) combine(other Row) Row {
 		}
 		if other.Build != r.Build || other.combined != nil {
 			r.combined = other.addBuilds(r.combined)
+		}
+		if other.Usage.Wall > r.Usage.Wall {
+			r.Usage = other.Usage
 		}
 		r.Isolated = r.Isolated && other.Isolated
 		r.After = other.After // It goes with the outputs.
@@ -231,9 +236,7 @@ type replicator struct {
 	checkpoints *replicate.Checkpoints
 	// cannotContinue is set if the latest run could not use its checkpoint.
 	cannotContinue bool
-	// memory is the peak memory of a worker process, as of memoryRead.
-	memory     int64
-	memoryRead time.Time
+	meter          usageMeter
 	// fault is the reply.Fault of the latest run.
 	fault string
 	// setup is the reply.Setup of the latest run.

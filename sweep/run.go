@@ -148,6 +148,8 @@ type execution struct {
 	samples map[string]*Row
 	// hasCopies is set if a merge has copied rows of another store to Out.
 	hasCopies bool
+	// copies lists the files with those rows.
+	copies []string
 	// replaced lists the builds that have rows of this share which do not count.
 	replaced []string
 	// completes lists the unfinished parts whose runs a merge performs.
@@ -243,6 +245,7 @@ func (e *execution) openLedger(ctx context.Context, sources []*outputStore) (err
 		for _, name := range files {
 			if _, isInOut := e.store.sizes[name]; !isInOut {
 				e.hasCopies = true
+				e.copies = append(e.copies, name)
 			}
 		}
 		if err := p.download(ctx, files, e.ledger.dir); err != nil {
@@ -275,6 +278,10 @@ func thisBuild() (string, error) {
 
 // begin writes what Out needs before the first run.
 func (e *execution) begin(ctx context.Context, merging bool) error {
+	// The mark of the claim leads to the outline.
+	if err := e.putOutline(ctx); err != nil {
+		return err
+	}
 	if err := e.claim(ctx); err != nil {
 		return err
 	}
@@ -290,8 +297,8 @@ func (e *execution) begin(ctx context.Context, merging bool) error {
 			return err
 		}
 	}
-	if e.Part.Of == 0 {
-		return nil
+	if err := e.uploadCopies(ctx); err != nil || e.Part.Of == 0 {
+		return err
 	}
 	if err := e.putParcel(ctx); err != nil {
 		return err

@@ -36,10 +36,12 @@ import (
 // ledgerDir, these files:
 //
 //	RULE.sweep                     the Spec
+//	RULE.outline                   what a Watcher needs to follow that sweep; see outline
 //	inputs/tables/SHA256           a large table or checkpoint that a Spec names; see Parcel
 //	IofN.part                      which sweep part I of N has last worked on
 //	RULE-IofN[-BUILD].done         empty; that part has stored all its rows, even if restarted
 //	RULE[-BUILD].results           empty; any results in the store are of that sweep
+//	results.of                     the name of the .results mark whose sweep has written the results
 //	results.used                   whose rows the results have used, as a turns.Turn; see Prune
 //	BUILD.turn                     whose rows that executable has last counted; see turns.Turn
 //	ID-BUILD.check                 which other builds that executable has checked; see passedChecks
@@ -286,10 +288,10 @@ func (p *outputStore) finish(ctx context.Context, s *Sweep, part Part) error {
 func (p *outputStore) clear(ctx context.Context) error {
 	suffixes := []string{".rows", ".sweep", ".part", doneSuffix, resultsSuffix, familySuffix, originSuffix,
 		turns.Suffix, keptSuffix, checkSuffix, suspectsSuffix, beatSuffix, watchSuffix, dataset.Suffix,
-		checkpointSuffix, unfinishedSuffix}
+		checkpointSuffix, unfinishedSuffix, outlineSuffix}
 	var names []string
 	for name := range p.sizes {
-		if name == usedFile || strings.HasPrefix(name, parcelDir+"/") || slices.Contains(suffixes, filepath.Ext(name)) {
+		if name == usedFile || name == writtenFile || strings.HasPrefix(name, parcelDir+"/") || slices.Contains(suffixes, filepath.Ext(name)) {
 			names = append(names, name)
 		}
 	}

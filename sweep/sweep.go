@@ -112,6 +112,8 @@ type Sweep struct {
 	lastObserved sim.Time
 	// block is the result of blockSize.
 	block int
+	// labels is nil unless the sweep lacks its model. It then has PointLabel of the first points.
+	labels []string
 }
 
 // Load reads the scenario s.Name and the checkpoint s.From into the spec, and opens it. If s.Fork
@@ -288,7 +290,7 @@ func openWithCache(s Spec, models []sim.Model, cache *scenario.TableCache) (*Swe
 	for _, target := range w.Until {
 		w.wanted = append(w.wanted, target.Output)
 	}
-	w.setID(fingerprint(t.Hash, w.Common, w.Antithetic, w.Split, w.Spec.forkHash()))
+	w.setID(w.idWith(w.Spec.forkHash()))
 	w.followed, w.block = slices.Clone(w.OverTime), w.blockSize()
 	if w.Fit != nil {
 		if w.Fit.Output != "" {
@@ -302,6 +304,11 @@ func openWithCache(s Spec, models []sim.Model, cache *scenario.TableCache) (*Swe
 		}
 	}
 	return w, nil
+}
+
+// idWith returns the id that this program gives to the sweep, if its checkpoint has a hash.
+func (s *Sweep) idWith(forkHash string) string {
+	return fingerprint(s.Template.Hash, s.Common, s.Antithetic, s.Split, forkHash)
 }
 
 func fingerprint(values ...any) string {
@@ -327,6 +334,9 @@ func (s *Sweep) Seed(point, replication int) (seed uint64, antithetic bool) {
 
 // Describe returns the settings of a point, as path=value.
 func (s *Sweep) Describe(point int) (sets []string) {
+	if len(s.Template.Factors) == 0 {
+		return nil
+	}
 	for i, v := range s.Template.Point(point) {
 		sets = append(sets, s.Template.Factors[i].Path+"="+v.Text)
 	}

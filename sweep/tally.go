@@ -36,6 +36,8 @@ type tally struct {
 	networks []string
 	// choice is nil unless the rounds of a choice depend on this tally.
 	choice *choiceValues
+	// usage enters no result.
+	usage usageTotal
 }
 
 func (s *Sweep) newTally() *tally {
@@ -43,6 +45,7 @@ func (s *Sweep) newTally() *tally {
 }
 
 func (t *tally) add(r Row) {
+	t.usage.add(r.Usage)
 	if r.Error != "" {
 		t.failed++
 		return

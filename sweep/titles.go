@@ -82,6 +82,12 @@ func (s *Sweep) newPoint(point int) Point {
 
 // PointLabel describes a point as Point.Label does. It is empty if nothing is varied.
 func (s *Sweep) PointLabel(point int) string {
+	if point < len(s.labels) {
+		return s.labels[point]
+	}
+	if s.labels != nil {
+		return ""
+	}
 	if _, name := s.Template.PointName(point); name != "" {
 		return name
 	}

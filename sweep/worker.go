@@ -13,7 +13,6 @@ import (
 	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/saved/tablestore"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/sweep/internal/workers"
 )
 
@@ -152,7 +151,7 @@ func (s *Sweep) answerBatches(ctx context.Context, parent *workers.Parent, g gre
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	if g.Checkpoints != nil {
-		r.saver = &runSaver{checkpointOrders: *g.Checkpoints, parent: parent, stop: stop}
+		r.saver = &runSaver{checkpointOrders: *g.Checkpoints, parent: parent, stop: stop, meter: &r.meter}
 	}
 	if s.fork != nil {
 		limits.CollectEarly(ctx)
@@ -175,6 +174,7 @@ func (s *Sweep) answerBatches(ctx context.Context, parent *workers.Parent, g gre
 
 // answerBatch replies to the runs of a batch, up to the first that fails.
 func (r *replicator) answerBatch(ctx context.Context, b batch, parent *workers.Parent) error {
+	r.meter.beginBatch()
 	for ; len(b.Replications) > 0; b.Replications = b.Replications[1:] {
 		r.checkpoints = r.saver.begin(b.first(), b.Continues)
 		a := r.answer(ctx, b.first())
@@ -188,10 +188,6 @@ func (r *replicator) answerBatch(ctx context.Context, b batch, parent *workers.P
 	return nil
 }
 
-// memoryInterval is the least time between two readings of the peak memory, which would slow very
-// short runs if one followed each run.
-const memoryInterval = 50 * time.Millisecond
-
 func (r *replicator) answer(ctx context.Context, task Row) reply {
 	began := time.Now()
 	row := r.run(ctx, task)
@@ -200,10 +196,8 @@ func (r *replicator) answer(ctx context.Context, task Row) reply {
 		a.Row.After = r.history.add(row)
 		a.Setup = r.setup
 	}
-	if time.Since(r.memoryRead) > memoryInterval {
-		r.memory, r.memoryRead = summary.PeakRSS(), time.Now()
-	}
-	a.Memory = r.memory
+	r.meter.endRun(&a.Row.Usage, a.Wall)
+	a.Memory = a.Row.Usage.PeakMemory
 	a.CannotContinue = r.cannotContinue
 	a.Replayed = r.fork != nil && r.fork.HasReplayed()
 	a.Fault = r.fault

@@ -13,18 +13,27 @@ import (
 func (e *Env) resultsCommand() *cobra.Command {
 	dir := ""
 	cmd := &cobra.Command{
-		Use:   "results [JOB] [flags]",
-		Short: "Fetch the summary and files of a finished job",
+		Use:   "results [JOB | WHERE] [flags]",
+		Short: "Fetch the summary and files of a finished job, or the results so far of a sweep",
 		Long: `Prints the summary of a finished job, in the same format as run or sweep. With --out, also downloads its files
 through any node. JOB defaults to your last finished job. If the cluster has an archive, JOB may also be a job that
 status no longer lists.
+
+WHERE is the --out of a sweep, a directory or an object store, and needs no cluster. Its results are made from the runs
+that are stored, and are partial unless those are all. No run is computed, and nothing is changed there.
 
 ` + clientCodes,
 		Args: oneJob,
 	}
 	cmd.Flags().StringVar(&dir, "out", "", "download the files to `DIR`, created if missing; replaces the files of an earlier run and leaves others alone")
 	e.AddSummaryFlags(cmd)
-	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
+	ofPlace := func(ctx context.Context, where string, f *clientFlags) error {
+		if err := NotEmpty(cmd.Flags(), "out"); err != nil {
+			return err
+		}
+		return e.resultsOfPlace(ctx, where, dir, f.format.Text)
+	}
+	return e.jobOrPlaceCommand(cmd, ofPlace, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
 		if err := NotEmpty(cmd.Flags(), "out"); err != nil {
 			return err
 		}

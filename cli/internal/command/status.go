@@ -18,23 +18,37 @@ import (
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
 )
 
 func (e *Env) statusCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "status [JOB] [flags]",
-		Short: "Show the status of cluster jobs",
+		Use:   "status [JOB | WHERE] [flags]",
+		Short: "Show the status of cluster jobs, or of a sweep",
 		Long: `Lists the jobs of a cluster, or describes one. For a job in an HLA federation, it also shows each federate's time,
 lookahead and request, and what it is waiting for.
 
 The table has the newest 100 jobs that have ended, unless --all is given. If the nodes have --keep-ended, it shows until
 when each is kept.
 
+WHERE is the --out of a sweep, a directory or an object store, and needs no cluster. The status of that sweep has its runs,
+the parts at work, the time left and the estimates so far. Nothing is changed there.
+
 ` + clientCodes,
 		Args: oneJob,
 	}
 	all := cmd.Flags().Bool("all", false, "list all jobs that have ended, however many (always so with -o json)")
-	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
+	usageCSV := cmd.Flags().String("usage-csv", "", "with the WHERE of a sweep: write each run's host, time and peak memory to `FILE`")
+	ofPlace := func(ctx context.Context, where string, f *clientFlags) error {
+		if err := NotEmpty(cmd.Flags(), "usage-csv"); err != nil {
+			return err
+		}
+		return e.statusOfPlace(ctx, where, f.format.Text, *usageCSV)
+	}
+	return e.jobOrPlaceCommand(cmd, ofPlace, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
+		if cmd.Flags().Changed("usage-csv") {
+			return usage.Errorf("--usage-csv needs the --out of a sweep, as in status out/day-sweep: a cluster does not keep these figures")
+		}
 		job := cmp.Or(args...)
 		k, jobs, err := e.askStatus(ctx, c, job)
 		switch {

@@ -1,0 +1,129 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/internal/archive"
+	"github.com/simnode/simnode/internal/archive/attempts"
+	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/formats/written"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/sweep"
+	"github.com/simnode/simnode/usage"
+)
+
+// The commands status and results take the job of a cluster, or a place: a directory or an object
+// store, which they only read.
+
+// placeFunc is the body of a command for a place.
+type placeFunc func(ctx context.Context, where string, f *clientFlags) error
+
+// jobOrPlaceCommand is clientCommand for a command that also takes a place.
+func (e *Env) jobOrPlaceCommand(cmd *cobra.Command, ofPlace placeFunc, ofJob clientFunc) *cobra.Command {
+	f := e.clientFlags(cmd)
+	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
+		if len(args) == 0 || !isPlace(cmd, args[0]) {
+			return f.call(cmd, args, ofJob)
+		}
+		return interrupted(cmd.Context(), ofPlace(cmd.Context(), args[0], f))
+	})
+	return cmd
+}
+
+// isPlace reports whether an argument names a place. A bare name stays that of a job if it is only
+// the folder with the job's fetched results.
+func isPlace(cmd *cobra.Command, arg string) bool {
+	if cmd.Flags().Changed("cluster") {
+		return false
+	}
+	return strings.ContainsAny(arg, "/"+string(filepath.Separator)) || arg == "." || arg == ".." || holdsWork(arg)
+}
+
+// holdsWork reports whether a directory has work that status and results can read.
+func holdsWork(dir string) bool {
+	info, err := os.Stat(filepath.Join(dir, attempts.LedgerDir))
+	return dir != "" && err == nil && info.IsDir()
+}
+
+func noWorkIn(where string) error {
+	return diagnosis.NothingStored.Wrap(usage.Errorf("%s has no ledger of a sweep: specify the --out of a sweep",
+		archive.Shown(where)))
+}
+
+// statusOfPlace implements "status WHERE". usageCSV is the value of --usage-csv.
+func (e *Env) statusOfPlace(ctx context.Context, where, format, usageCSV string) error {
+	if err := checkUsageCSV(usageCSV); err != nil {
+		return err
+	}
+	w, err := sweep.Watch(ctx, where, e.Models)
+	if err != nil {
+		return err
+	}
+	defer w.Close()
+	status, err := w.Status(ctx)
+	if errors.Is(err, sweep.ErrNoSweep) {
+		return noWorkIn(where)
+	}
+	if err == nil && usageCSV != "" {
+		err = w.WriteUsage(ctx, usageCSV)
+	}
+	if err != nil {
+		return err
+	}
+	if format == "json" {
+		return e.PrintJSON(status)
+	}
+	return status.Print(e.Stdout)
+}
+
+func checkUsageCSV(file string) error {
+	if file == "" {
+		return nil
+	}
+	if filepath.Ext(file) != ".csv" {
+		return usage.Errorf("--usage-csv %q: the name must end in .csv", file)
+	}
+	if info, err := os.Stat(filepath.Dir(file)); err != nil || !info.IsDir() {
+		return usage.Errorf("--usage-csv %q: create its directory first", file)
+	}
+	return written.CheckFile(file)
+}
+
+// resultsOfPlace implements "results WHERE". dir is the value of --out.
+func (e *Env) resultsOfPlace(ctx context.Context, where, dir, format string) error {
+	w, err := sweep.Watch(ctx, where, e.Models)
+	if err != nil {
+		return err
+	}
+	defer w.Close()
+	s, err := w.WriteResults(ctx, dir, e.Notify)
+	if errors.Is(err, sweep.ErrNoSweep) {
+		return noWorkIn(where)
+	}
+	if err != nil {
+		return err
+	}
+	return cmp.Or(e.printWatchedSweep(s, format, dir), e.CheckStrict(s.Warnings))
+}
+
+// printWatchedSweep prints the summary of WriteResults. dir has its files, unless it is empty.
+func (e *Env) printWatchedSweep(s *sweep.Summary, format, dir string) error {
+	if format != "json" || dir == "" {
+		return e.printFetchedSweep(s, format, dir)
+	}
+	file, err := os.Open(filepath.Join(cmp.Or(s.KeptIn, dir), summary.File)) // s is brief
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	_, err = io.Copy(e.Stdout, file)
+	return err
+}
