@@ -38,7 +38,7 @@ func OpenCopy(ctx context.Context, o Options) (s *Store, err error) {
 		}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("checkpoint directory %s is in use, so it is read from a temporary copy (in TMPDIR): %w", o.Dir, err)
+		return nil, fmt.Errorf("checkpoint directory %s is read from a temporary copy (in TMPDIR): %w", o.Dir, err)
 	}
 	return s, nil
 }

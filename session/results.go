@@ -7,12 +7,14 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/formats/agentfiles"
 	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/internal/formats/dataset"
 	"github.com/simnode/simnode/internal/formats/written"
@@ -98,6 +100,31 @@ func SaveResults(ctx context.Context, results api.Results, fetch Fetch, where st
 	}
 	_, err = download(ctx, fetch, text, results.Files, where)
 	return s, err
+}
+
+// CopyResults is SaveResults for a summary whose files are on this machine.
+func CopyResults(ctx context.Context, s *summary.Summary, where string) (*summary.Summary, error) {
+	text, err := s.JSON()
+	if err != nil {
+		return nil, err
+	}
+	results := api.Results{Summary: text}
+	var dir string
+	for _, path := range s.Outputs {
+		info, err := os.Stat(path)
+		if err != nil {
+			return nil, err
+		}
+		dir = filepath.Dir(path)
+		results.Files = append(results.Files, api.File{Name: filepath.Base(path), Size: info.Size()})
+	}
+	if len(results.Files) == 0 {
+		results.Files = []api.File{{Name: summary.File}}
+	}
+	fetch := func(_ context.Context, name string, w io.Writer) error {
+		return agentfiles.CopyTo(w, dir, name)
+	}
+	return SaveResults(ctx, results, fetch, where)
 }
 
 func (j *Job) results(ctx context.Context) (r api.Results, err error) {

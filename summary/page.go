@@ -43,7 +43,9 @@ func (r Run) page(s *Summary, drawn *drawings) (report.Report, error) {
 	}
 	doc.Params = otherParams(r.Scenario.Settings, doc.Overrides)
 	doc.Facts = append(doc.Facts, s.Profile.facts()...)
-	if s.Interrupted {
+	if s.SoFar != nil {
+		doc.Warnings = []string{s.soFarLine()}
+	} else if s.Interrupted {
 		doc.Warnings = []string{fmt.Sprintf("The run was interrupted at %v, before its end at %v.", s.End, horizon)}
 	}
 	for _, line := range s.Warnings {

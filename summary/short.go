@@ -31,7 +31,7 @@ func (s *Summary) shortText() ([]byte, error) {
 		return nil, err
 	}
 	var b bytes.Buffer
-	s.printOtherProgram(&b)
+	s.printNotices(&b)
 	fmt.Fprintf(&b, "%s: model %s, seed %d", oneLine(s.Scenario), oneLine(s.Model), s.Seed)
 	if spans.LastAmong(s.Spans) != "" {
 		b.WriteString(", results of the last iteration")

@@ -110,6 +110,9 @@ type Summary struct {
 	Random bool `json:"random,omitempty"`
 	// Formats names each table that was read as a known export, as in "ais.csv: MarineCadastre".
 	Formats []string `json:"formats,omitempty"`
+	// SoFar is set if the results are those at a checkpoint of an unfinished run. Interrupted is then
+	// set too.
+	SoFar *SoFar `json:"so_far,omitempty"`
 
 	// End is EndTime in ticks.
 	End sim.Time `json:"-"`
@@ -163,7 +166,9 @@ func (s *Summary) JSON() ([]byte, error) { return Encode(s) }
 // facts returns the summary's fields formatted for display, without results and outputs.
 func (s *Summary) facts() []report.Fact {
 	end := s.End.String()
-	if s.Interrupted {
+	if s.SoFar != nil {
+		end += " (so far)"
+	} else if s.Interrupted {
 		end += " (interrupted)"
 		if s.Planned > 0 {
 			end = fmt.Sprintf("%v (interrupted; the scenario ends at %v)", s.End, s.Planned)
@@ -274,9 +279,9 @@ func (s *Summary) Print(w io.Writer, format string) error {
 	return nil
 }
 
-// printOtherProgram prints the notices about programs, whichever warnings the scenario accepts.
-func (s *Summary) printOtherProgram(b *bytes.Buffer) {
-	for _, notice := range []string{s.OtherProgram, s.Corrected} {
+// printNotices prints what a reader must know first, whichever warnings the scenario accepts.
+func (s *Summary) printNotices(b *bytes.Buffer) {
+	for _, notice := range []string{s.soFarLine(), s.OtherProgram, s.Corrected} {
 		if notice != "" {
 			fmt.Fprintln(b, OneLine(notice))
 		}
@@ -299,7 +304,7 @@ func (s *Summary) Text() ([]byte, error) {
 		heading = "more results"
 		lines = append(lines, fmt.Sprintf("%-*s %s", width, f.Name, f.Value))
 	}
-	s.printOtherProgram(&b)
+	s.printNotices(&b)
 	if s.Stretch != nil { // even if the scenario accepts the warning
 		printFacts(&b, []report.Fact{{Name: "detail", Value: s.Stretch.Headline()}})
 	}

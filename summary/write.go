@@ -66,6 +66,8 @@ type Run struct {
 	Corrected string
 	// Unarchived becomes Summary.Unarchived.
 	Unarchived string
+	// SoFar becomes Summary.SoFar.
+	SoFar *SoFar
 	// Repeats is the digest of the run that this one repeats, if any. Another digest is a warning.
 	Repeats string
 	// Inputs is the name of the table of inputs that the output directory holds, if any.
@@ -128,6 +130,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 	s.Formats = r.Scenario.Formats
 	s.Corrected = r.Corrected
 	s.Unarchived = r.Unarchived
+	s.SoFar = r.SoFar
 	s.Random = out.Draws().Found()
 	s.sweepFlags = append([]string{}, r.Scenario.SweepFlags...)
 	if over := sim.Time(out.FirstStop); over != 0 && over < out.End {

@@ -97,37 +97,14 @@ func (c Choice) FindArchived(ctx context.Context, where string) (string, uint64,
 	if err != nil {
 		return "", 0, err
 	}
-	isOneRun := len(runs) == 0
-	if isOneRun {
-		runs = []string{where}
+	// A damaged checkpoint may be the newest, but does not matter if another one is named.
+	list, runOf, err := archivedCheckpoints(ctx, where, runs, c != Choice{})
+	isOneRun := len(runs) == 0 && !usage.Is(err) // A usage error says that where holds no run.
+	if isOneRun && c.At == 0 && (c.Number != Latest || len(list) == 0) {
+		return where, c.Number, nil
 	}
-	var list []*checkpoint.Manifest
-	runOf := map[*checkpoint.Manifest]string{}
-	workOf := map[*checkpoint.Manifest]turns.Work{}
-	for _, run := range runs {
-		a, _, err := openArchive(ctx, run)
-		if err != nil {
-			return "", 0, err
-		}
-		all, err := a.Checkpoints(ctx)
-		_ = a.Close() // It was only read.
-		if isOneRun && c.At == 0 && (c.Number != Latest || err != nil || len(all) == 0) {
-			return where, c.Number, nil
-		}
-		// A damaged checkpoint may be the newest, but does not matter if another one is named.
-		if err != nil && (c == Choice{} || !IsDamage(err)) {
-			return "", 0, err
-		}
-		for _, found := range all {
-			list = append(list, found.Manifest)
-			runOf[found.Manifest] = run
-			workOf[found.Manifest] = WorkOf(path.Base(filepath.ToSlash(archive.Shown(run))), found.Manifest)
-		}
-	}
-	if !isOneRun {
-		if list, err = ofNewestTurn(ctx, where, list, workOf); err != nil {
-			return "", 0, usage.Wrap(err)
-		}
+	if err != nil {
+		return "", 0, err
 	}
 	slices.SortStableFunc(list, func(a, b *checkpoint.Manifest) int { return cmp.Compare(a.At, b.At) })
 	m, err := c.among(where, list)
@@ -135,6 +112,40 @@ func (c Choice) FindArchived(ctx context.Context, where string) (string, uint64,
 		return "", 0, err
 	}
 	return runOf[m], m.Number, nil
+}
+
+// archivedCheckpoints lists the checkpoints that count in an archive, with the run of each. runs is
+// the result of runsOfRanks.
+func archivedCheckpoints(
+	ctx context.Context, where string, runs []string, skipsDamaged bool,
+) (list []*checkpoint.Manifest, runOf map[*checkpoint.Manifest]string, err error) {
+	isOneRun := len(runs) == 0
+	if isOneRun {
+		runs = []string{where}
+	}
+	runOf = map[*checkpoint.Manifest]string{}
+	workOf := map[*checkpoint.Manifest]turns.Work{}
+	for _, run := range runs {
+		a, _, err := openArchive(ctx, run)
+		if err != nil {
+			return nil, nil, err
+		}
+		all, err := a.Checkpoints(ctx)
+		_ = a.Close() // It was only read.
+		if err != nil && (!skipsDamaged || !IsDamage(err)) {
+			return nil, nil, err
+		}
+		for _, found := range all {
+			list = append(list, found.Manifest)
+			runOf[found.Manifest] = run
+			workOf[found.Manifest] = WorkOf(path.Base(filepath.ToSlash(archive.Shown(run))), found.Manifest)
+		}
+	}
+	if isOneRun {
+		return list, runOf, nil
+	}
+	list, err = ofNewestTurn(ctx, where, list, workOf)
+	return list, runOf, usage.Wrap(err)
 }
 
 // runsOfRanks returns the locations of the runs in an archive, if it is one of ranks. The runs of a
@@ -149,7 +160,7 @@ func runsOfRanks(ctx context.Context, where string) (runs []string, _ error) {
 	}
 	defer a.Close()
 	dirs, err := a.Dirs(ctx, "")
-	if err != nil || (!slices.Contains(dirs, "ranks") && !slices.Contains(dirs, attempts.Dir)) {
+	if err != nil || (!slices.Contains(dirs, ranksName) && !slices.Contains(dirs, attempts.Dir)) {
 		return nil, usage.Wrap(err)
 	}
 	names, err := a.Names(ctx)

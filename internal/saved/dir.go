@@ -70,6 +70,8 @@ type Dir struct {
 	closing bool
 	// arriving is the sample of the checkpoint that Restore is about to fetch, or nil.
 	arriving *spotcheck.Sample
+	// copyOf is the archive for which this directory stands in messages, or empty.
+	copyOf string
 }
 
 // HoldsRun reports whether a directory is a run directory.
@@ -154,6 +156,9 @@ func (d *Dir) readSettings(f format, lock bool) (err error) {
 
 // Errorf returns a usage error about the directory.
 func (d *Dir) Errorf(format string, args ...any) error {
+	if d.copyOf != "" {
+		return usage.Errorf("archive %s: %w", d.copyOf, fmt.Errorf(format, args...))
+	}
 	return usage.Errorf("run directory %s: %w", d.Path, fmt.Errorf(format, args...))
 }
 

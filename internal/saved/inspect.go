@@ -74,6 +74,10 @@ type Entry struct {
 	GivenUp      bool    `json:"given_up,omitempty"`
 	// Time is At without rounding.
 	Time sim.Time `json:"-"`
+	// End is PlannedEnd.
+	End sim.Time `json:"-"`
+	// Wall is Point.Wall.
+	Wall time.Duration `json:"-"`
 }
 
 func newEntry(m *checkpoint.Manifest, written, shared uint64) (Entry, error) {
@@ -81,7 +85,7 @@ func newEntry(m *checkpoint.Manifest, written, shared uint64) (Entry, error) {
 	return Entry{
 		Number: m.Number, Parent: m.Parent, At: m.At.Seconds(), Written: m.Written.UTC().Format(time.RFC3339),
 		WrittenBytes: written, SharedBytes: shared, Digest: about.Digest, Nodes: about.Nodes, Regions: about.Regions,
-		Entities: about.Entities, Events: about.Events, Time: m.At,
+		Entities: about.Entities, Events: about.Events, Time: m.At, End: about.End, Wall: about.Wall,
 	}, err
 }
 

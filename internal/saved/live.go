@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"os"
+	"time"
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/base/atomicfile"
@@ -25,6 +26,11 @@ func Read(ctx context.Context, path string, notify func(string)) (*Dir, error) {
 			return d, err
 		}
 	}
+	return readCopy(ctx, path)
+}
+
+// readCopy is Read from a copy of the store. It neither locks nor repairs the original.
+func readCopy(ctx context.Context, path string) (*Dir, error) {
 	d, err := Open(path, false)
 	if err != nil {
 		return nil, err
@@ -58,6 +64,9 @@ func isRunning(path string) bool {
 type listedEntry struct {
 	Entry
 	Exact sim.Time `json:"at"`
+	// Earlier releases list neither Entry.End nor Entry.Wall.
+	ListedEnd  sim.Time      `json:"end,omitempty"`
+	ListedWall time.Duration `json:"wall,omitempty"`
 }
 
 // ListRunning describes the checkpoints of a run that is going on, oldest first. It returns false if
@@ -79,6 +88,8 @@ func ListRunning(path string) (_ []Entry, ok bool) {
 	list := []Entry{}
 	for _, e := range listed {
 		e.Time = e.Exact
+		e.End = e.ListedEnd
+		e.Wall = e.ListedWall
 		e.GivenUp = d.Settings.isAbandoned(e.Number)
 		list = append(list, e.Entry)
 	}
@@ -103,7 +114,7 @@ func (d *Dir) writeListing(s *checkpoint.Store) error {
 			if err != nil {
 				return err
 			}
-			encoded, _ = json.Marshal(listedEntry{e, e.Time}) // cannot fail for these numbers and strings
+			encoded, _ = json.Marshal(listedEntry{e, e.Time, e.End, e.Wall}) // cannot fail for these types
 		}
 		listed[m.Number] = encoded
 		if i > 0 {

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/lbts"
@@ -73,7 +74,11 @@ func (p *Plan) CheckNewResults(
 func (p *Plan) NewResults(
 	ctx context.Context, d *saved.Dir, from saved.Point, stored *summary.Summary, shown string,
 ) (s *summary.Summary, recorded []string, err error) {
-	run, err := p.runLastInstant(ctx, d, from)
+	sent, err := d.Gate(from)
+	if err != nil {
+		return nil, nil, err
+	}
+	run, err := p.endAt(ctx, d, from, sent, d.Out())
 	if err != nil {
 		return nil, nil, err
 	}
@@ -95,14 +100,12 @@ func (p *Plan) NewResults(
 	return s, run.Recorder.Outputs(), summary.WriteFile(d.Out(), summary.File, text)
 }
 
-func (p *Plan) runLastInstant(
-	ctx context.Context, d *saved.Dir, from saved.Point,
+// endAt ends a run whose recorded files are in out. From its closing checkpoint, the run handles
+// its last instant. At any other checkpoint, it is interrupted.
+func (p *Plan) endAt(
+	ctx context.Context, d *saved.Dir, from saved.Point, sent *gate.State, out string,
 ) (run summary.Run, err error) {
 	if err := p.SetUpWhole(ctx); err != nil {
-		return run, err
-	}
-	sent, err := d.Gate(from)
-	if err != nil {
 		return run, err
 	}
 	p.isGoverned = sent.IsGoverned()
@@ -115,7 +118,7 @@ func (p *Plan) runLastInstant(
 	if err != nil {
 		return run, err
 	}
-	recording := p.RecordOptions(d.Out(), true)
+	recording := p.RecordOptions(out, true)
 	recording.ResumeAt = from.At
 	simulation, err := p.Open(recording, from.Recording)
 	if err != nil {
@@ -124,12 +127,16 @@ func (p *Plan) runLastInstant(
 	simulation.From = regions
 	o.Reducer = simulation.Recorder
 	run = summary.Run{
-		Path:     d.Out(),
+		Path:     out,
 		Recorder: simulation.Recorder,
 		From:     from.At,
 		Team:     TeamFor(p.Spec, nil),
 	}
-	if run.Outcome, err = simulation.Complete(ctx, o); err != nil {
+	end := simulation.Interrupt
+	if from.At == lbts.ClosingTime(p.Program.End) {
+		end = simulation.Complete
+	}
+	if run.Outcome, err = end(ctx, o); err != nil {
 		return run, errors.Join(err, simulation.Recorder.Close())
 	}
 	return run, nil

@@ -4,16 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
-	"path/filepath"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/base/warning"
-	"github.com/simnode/simnode/internal/formats/agentfiles"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved"
@@ -97,40 +94,20 @@ func (r *rank) fetchClosing(
 }
 
 // storeResults replaces the run's results and its ending by those of a summary with local files.
-func (r *rank) storeResults(ctx context.Context, was *rankwork.Ending, s *summary.Summary) (*rankwork.Ending, error) {
-	text, err := s.JSON()
-	if err != nil {
-		return nil, err
-	}
-	results := api.Results{Summary: text}
-	paths := map[string]string{}
-	for _, path := range s.Outputs {
-		info, err := os.Stat(path)
-		if err != nil {
-			return nil, err
-		}
-		paths[filepath.Base(path)] = path
-		results.Files = append(results.Files, api.File{Name: filepath.Base(path), Size: info.Size()})
-	}
-	if len(results.Files) == 0 {
-		results.Files = []api.File{{Name: summary.File}}
-	}
-	fetch := fetcher(func(_ context.Context, name string) (io.ReadCloser, error) {
-		if agentfiles.IsKey(name) {
-			return os.Open(filepath.Join(filepath.Dir(paths[agentfiles.Index]), name))
-		}
-		return os.Open(paths[name])
-	})
+func (r *rank) storeResults(ctx context.Context, was *rankwork.Ending, local *summary.Summary) (*rankwork.Ending, error) {
+	var s *summary.Summary
+	var err error
 	// Other ranks may be writing the same results.
 	for range wait.Poll(ctx, tickEvery) {
-		if s, err = session.SaveResults(ctx, results, fetch, r.out); !errors.Is(err, saved.ErrOutputLocked) {
+		if s, err = session.CopyResults(ctx, local, r.out); !errors.Is(err, saved.ErrOutputLocked) {
 			break
 		}
 	}
 	if err = errors.Join(err, ctx.Err()); err != nil {
 		return nil, err
 	}
-	if text, err = s.JSON(); err != nil {
+	text, err := s.JSON()
+	if err != nil {
 		return nil, err
 	}
 	end := &rankwork.Ending{Summary: string(text), Out: archive.Shown(r.out), Final: true}
