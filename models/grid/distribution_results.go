@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/stats"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -66,6 +67,10 @@ type tally struct {
 }
 
 func (d *distribution) tally(f *sim.Final) *tally {
+	if f.End < sim.Time(year) && f.Program.End >= sim.Time(year) { // Setup warns of a shorter end.
+		f.Warn(warning.ShortRun, "end", "the run has not yet lasted a year, so its indices are "+
+			"totals so far and not annual values")
+	}
 	t := &tally{
 		byBus:  make([]indices, len(d.buses)),
 		byYear: make([]indices, f.Period()/year),
