@@ -49,6 +49,8 @@ type Options struct {
 	Checkpoints *Checkpoints
 	// Restore is the checkpoint to resume from, or nil to start from the scenario.
 	Restore *Restore
+	// Until, unless 0, interrupts the run at that time, which must not be before Restore.
+	Until sim.Time
 	// Pace limits the simulated seconds per second of wall time; 0 means no limit. See lbts.Pace.
 	Pace float64
 	// Steer, if not nil, delivers changes of pace and pauses.

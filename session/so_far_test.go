@@ -18,6 +18,7 @@ import (
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/models"
+	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
 )
@@ -146,6 +147,37 @@ func TestResultsSoFarAreThoseOfARunThatEndsAtTheCheckpoint(t *testing.T) {
 	for _, where := range []string{o.Checkpoints.Archive, o.Data} {
 		if s := look(where, saved.Finished); s.Digest != whole.Digest {
 			t.Errorf("%s gives digest %s, and the run %s", where, s.Digest, whole.Digest)
+		}
+	}
+}
+
+// At level off a run takes no closing checkpoint, so its archive ends with a periodic one.
+//
+//simnode:race
+func TestResultsSoFarAreWholeAndSayWhatTheyLack(t *testing.T) {
+	for _, c := range []struct {
+		scenario, end string
+		every         sim.Duration
+		reached       sim.Duration
+		warning       string
+	}{
+		// The checkpoint lies between two phases of a step.
+		{"wolf-sheep", "4 s", 2*sim.Second + 5, 3 * sim.Second, ""},
+		{"grid-rbts2", "400 d", 250 * sim.Day, 250 * sim.Day, "not yet lasted a year"},
+	} {
+		plain := Options{Models: models.All(), File: c.scenario, End: c.end, Record: "off"}
+		o := plain
+		o.Data = t.TempDir()
+		o.Checkpoints = CheckpointPolicy{EverySim: c.every, Archive: t.TempDir()}
+		must(Start(t.Context(), o).Wait(t.Context()))(t)
+		got := must(ResultsSoFar(t.Context(), o.Models, o.Checkpoints.Archive, ""))(t)
+		plain.End = c.reached.String()
+		want := must(Start(t.Context(), plain).Wait(t.Context()))(t)
+		if got.SoFar == nil || got.End != want.End || got.Digest != want.Digest || !bytes.Equal(got.Results, want.Results) {
+			t.Errorf("%s: %+v, want %+v", c.scenario, got, want)
+		}
+		if !strings.Contains(strings.Join(got.Warnings, "\n"), c.warning) {
+			t.Errorf("%s: warnings %q lack %q", c.scenario, got.Warnings, c.warning)
 		}
 	}
 }

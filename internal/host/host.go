@@ -102,16 +102,6 @@ func (s *Simulation) Complete(ctx context.Context, o node.Options) (*node.Outcom
 	return out, s.Finish(out)
 }
 
-// Interrupt ends the simulation at its checkpoint, before any event, and finishes the recording.
-func (s *Simulation) Interrupt(ctx context.Context, o node.Options) (*node.Outcome, error) {
-	o.Restore = s.From
-	out, err := node.Restored(ctx, s.Program, o)
-	if err != nil {
-		return nil, err
-	}
-	return out, s.Finish(out)
-}
-
 // Finish finishes the recording of a run that has not failed.
 func (s *Simulation) Finish(out *node.Outcome) error { return s.Recorder.Complete(s.Final(out)) }
 

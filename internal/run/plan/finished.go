@@ -101,7 +101,7 @@ func (p *Plan) NewResults(
 }
 
 // endAt ends a run whose recorded files are in out. From its closing checkpoint, the run handles
-// its last instant. At any other checkpoint, it is interrupted.
+// its last instant. At any other checkpoint, it is interrupted as soon as no step is half done.
 func (p *Plan) endAt(
 	ctx context.Context, d *saved.Dir, from saved.Point, sent *gate.State, out string,
 ) (run summary.Run, err error) {
@@ -132,14 +132,21 @@ func (p *Plan) endAt(
 		From:     from.At,
 		Team:     TeamFor(p.Spec, nil),
 	}
-	end := simulation.Interrupt
-	if from.At == lbts.ClosingTime(p.Program.End) {
-		end = simulation.Complete
+	if from.At != lbts.ClosingTime(p.Program.End) {
+		o.Until = afterStep(p.Program, from.At)
 	}
-	if run.Outcome, err = end(ctx, o); err != nil {
+	if run.Outcome, err = simulation.Complete(ctx, o); err != nil {
 		return run, errors.Join(err, simulation.Recorder.Close())
 	}
 	return run, nil
+}
+
+// afterStep returns the end of the step that is half done at a time, or else that time.
+func afterStep(p *sim.Program, at sim.Time) sim.Time {
+	if next, _ := p.Steps.NextPhase(at); next > 0 {
+		return lbts.NextMultiple(at, p.Steps.Every)
+	}
+	return at
 }
 
 // keepFacts gives a run what the report shows of the stored run.

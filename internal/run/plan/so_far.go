@@ -54,7 +54,7 @@ func ResultsSoFar(ctx context.Context, models []sim.Model, from *saved.Snapshot)
 		run.SoFar = &summary.SoFar{
 			Checkpoint: at.Manifest.Number,
 			Written:    at.Manifest.Written.UTC().Truncate(time.Second),
-			PlannedEnd: p.Program.Horizon(at.At).Seconds(),
+			PlannedEnd: p.Program.Horizon(run.Outcome.End).Seconds(),
 		}
 	}
 	return p.Summarize(run)
