@@ -21,6 +21,7 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/cli/internal/lockstep"
+	"github.com/simnode/simnode/cli/internal/repeat"
 	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/base/oserror"
@@ -131,6 +132,8 @@ type Env struct {
 	extras Extras
 	life   lifecycle
 	hooks  testHooks
+	// original is nil unless the command repeats stored results.
+	original *repeat.Original
 }
 
 // testHooks replace parts of a command's surroundings in tests. The zero value replaces nothing.

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/simnode/simnode/cli/internal/repeat"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/server"
 	"github.com/simnode/simnode/usage"
@@ -81,7 +82,7 @@ func (e *Env) rank(ctx context.Context, config server.Config, f *jobFlags, forma
 		s.ScenarioFile = f.File
 	}
 	e.full = true // the output of a node is a log
-	if err = e.printSummary(s, err, format); errors.Is(err, ErrInterrupted) {
+	if err = e.printSummary(ctx, s, err, format, repeat.Results{}); errors.Is(err, ErrInterrupted) {
 		return fmt.Errorf("%w by simnode stop at %v; its results so far are written, and new ranks would continue from the last checkpoint", err, s.End)
 	}
 	return err

@@ -3,11 +3,13 @@ package command
 import (
 	"cmp"
 	"context"
+	"path/filepath"
 	"slices"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/simnode/simnode/cli/internal/repeat"
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/base/version"
@@ -70,6 +72,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 74 disk or store 
 			return err
 		}
 		e.noteLists(f.Set)
+		e.BeginRepeat(f, nil, cmp.Or(f.Out, filepath.Join("out", session.ScenarioName(f.File))), false)
 		return e.run(cmd.Context(), f, format.Text)
 	})
 	return cmd
@@ -171,7 +174,7 @@ func (e *Env) follow(ctx context.Context, f *RunFlags, p *progress, format strin
 	if err == nil && format == "json" {
 		e.warnOfRun(s, p.Say)
 	}
-	return e.printSummary(s, err, format)
+	return e.printSummary(ctx, s, err, format, repeat.Results{Where: placeOf(s), MayBeStored: f.Resume})
 }
 
 // announceStop acknowledges an interrupt immediately, because a handler may take long to return.
@@ -184,8 +187,16 @@ func announceStop(ctx context.Context, p *progress) (end func()) {
 	})
 }
 
+// placeOf returns the directory that has the files of a run on this machine, or "". s may be nil.
+func placeOf(s *summary.Summary) string {
+	if s == nil || len(s.Outputs) == 0 {
+		return ""
+	}
+	return filepath.Dir(s.Outputs[len(s.Outputs)-1])
+}
+
 // printSummary prints a run's summary, or returns err if the run failed.
-func (e *Env) printSummary(s *summary.Summary, err error, format string) error {
+func (e *Env) printSummary(ctx context.Context, s *summary.Summary, err error, format string, r repeat.Results) error {
 	if err != nil {
 		return err
 	}
@@ -195,5 +206,5 @@ func (e *Env) printSummary(s *summary.Summary, err error, format string) error {
 	if s.Interrupted {
 		return ErrInterrupted
 	}
-	return e.CheckStrict(s.Warnings)
+	return e.EndRun(ctx, s, r)
 }

@@ -96,6 +96,7 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 		f.Warn = e.Warn
 		e.refuseIfStrict(&f.Options)
 		f.Patience = cf.wait
+		e.BeginRepeat(f, design, f.Out, true)
 		job, err := e.submitJob(cmd, c, name, f, design, once)
 		switch {
 		case err != nil:

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/cli/internal/repeat"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/session"
@@ -84,7 +85,7 @@ func (e *Env) printSweep(ctx context.Context, job *session.Job, last session.Pro
 		return err
 	}
 	if err := e.printFetchedSweep(s, format, out); err != nil || s.Failed < s.Runs {
-		return cmp.Or(err, e.CheckStrict(s.Warnings))
+		return cmp.Or(err, e.EndSweep(ctx, s, repeat.Results{Where: cmp.Or(s.KeptIn, out)}))
 	}
 	return errors.New("every run failed")
 }

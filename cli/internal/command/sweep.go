@@ -18,6 +18,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/cli/internal/repeat"
 	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/base/diagnosis"
@@ -280,6 +281,7 @@ func (e *Env) sweepOnly(ctx context.Context, s *sweep.Sweep, f *SweepFlags) erro
 	if err := s.Locate(ctx, point, o); err != nil {
 		return err
 	}
+	e.beginRepeatOfSweep(s.Spec, "")
 	if f.view != "" {
 		return e.viewReplication(ctx, s, f, point, replication)
 	}
@@ -290,7 +292,11 @@ func (e *Env) sweepOnly(ctx context.Context, s *sweep.Sweep, f *SweepFlags) erro
 	if row.Error != "" {
 		return cmp.Or(ctx.Err(), errors.New(row.Error))
 	}
-	return e.PrintJSON(row)
+	if err := e.PrintJSON(row); err != nil {
+		return err
+	}
+	seed, _ := s.Seed(point, replication)
+	return e.CheckStrict(e.tell(e.original.CompareRow(row, seed), s.Template.AcceptWarnings))
 }
 
 // out returns --out or its default.
@@ -302,6 +308,7 @@ func (f *SweepFlags) out(s *sweep.Sweep) string {
 func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run func(context.Context, sweep.Options) (*sweep.Summary, error)) error {
 	p, o := e.NewProgress(f.quiet), f.options
 	o.Out = f.out(s)
+	e.beginRepeatOfSweep(s.Spec, o.Out)
 	var last sweep.Progress
 	o.Brief = true
 	o.Spares = e.life.spares
@@ -363,7 +370,7 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 	case result.Failed == result.Runs:
 		return errors.New("every run failed")
 	}
-	return e.CheckStrict(result.Warnings)
+	return e.EndSweep(ctx, result, repeat.Results{Where: o.Out, MayBeStored: last.Reused > 0})
 }
 
 // PrintSweep prints the summary of a sweep, for the value of --output.

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/cli/internal/repeat"
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/node"
@@ -92,7 +93,7 @@ func (e *Env) watch(ctx context.Context, job *session.Job, file, format, out str
 		if s != nil {
 			s.ScenarioFile = file
 		}
-		return e.printSummary(s, err, format)
+		return e.printSummary(ctx, s, err, format, repeat.Results{Where: out})
 	}
 	if ctx.Err() != nil {
 		p.Say(fmt.Sprintf("%[1]s continues: follow it with %[2]s watch %[1]s, or stop it with %[2]s stop %[1]s", job.ID, e.Program))

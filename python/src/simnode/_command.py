@@ -25,6 +25,8 @@ from ._tables import Table
 from ._values import scalar_text
 
 _WARNING_MARK = "warning: "  # A stored mark; see internal/base/diagnosis/marks.go.
+# The end of the warning that a repeat differs, which is in no summary; see cli/internal/repeat.
+_REPEAT_MARK = " [unrepeatable: as-run.yaml]"
 _log = logging.getLogger("simnode")
 
 # A model may print too, so the summary is found by its first key.
@@ -103,6 +105,9 @@ def execute(
     summary, printed = _summary(path, outcome.printed)
     print(printed, end="")
     summary["warnings"] = [file.tidy(text) for text in summary.get("warnings", [])]
+    summary["warnings"] += [
+        line.removeprefix(_WARNING_MARK) for line in outcome.lines if line.endswith(_REPEAT_MARK)
+    ]
     for detail in summary.get("warning_details", []):
         detail["text"] = file.tidy(detail["text"])
     for text in summary["warnings"]:
