@@ -173,3 +173,12 @@ def test_late_times_come_back_as_they_were():
         assert plain.advance_to(before / 1e9) >= before / 1e9
     with pytest.raises(simnode.InputError, match="past"):
         late.send("cart", "push", right=True, at=late.now - 1e-6)
+
+
+def test_a_repeat_warns_of_results_that_differ_from_the_stored_ones():
+    first = simnode.run(gate("north", "north"))
+    stored = first.out / "summary.json"
+    stored.write_text(stored.read_text().replace('"matched": 1', '"matched": 3'))
+    with pytest.warns(simnode.SimnodeWarning, match="matched was 3 and is now 1"):
+        again = simnode.run(first.out)
+    assert len(again.warnings) == 1
