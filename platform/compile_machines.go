@@ -123,7 +123,7 @@ func (all *machines) expr() *script.Expr {
 func sharesOf(times func(*sim.Final) timeshares.Times) *script.Expr {
 	var members []script.Member
 	for a := range timeshares.Activities {
-		share := numericResult{typ: plainType(), of: func(f *sim.Final) float64 { return times(f).Share(a) }}
+		share := numericResult{timeshares.Result, plainType(), func(f *sim.Final) float64 { return times(f).Share(a) }}
 		members = append(members, script.Member{Name: a.Key(), Get: share.expr})
 	}
 	return objectOf(members)

@@ -25,7 +25,7 @@ func (out *outputs) declareMargins(formulas []ownResult) {
 			maps.Copy(all, of(f))
 		}
 		for _, x := range formulas {
-			if m, has := x.margin(w, f, all); has {
+			if m, has := x.margin(w, &resultSource{final: f}, all); has {
 				all[x.name] = m
 			}
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/results/formulas"
 	"github.com/simnode/simnode/internal/results/timeshares"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
@@ -36,7 +37,7 @@ type outputs struct {
 	checks []sim.ResultTitle
 }
 
-// resultScope is the scope of the section results. Its Frame.Self is a *sim.Final.
+// resultScope is the scope of the section results. Its Frame.Self is a *resultSource.
 type resultScope struct {
 	*scope
 	uses *resultUses
@@ -53,12 +54,34 @@ type resultUses struct {
 	repeated string
 }
 
+// moving makes the number of a result follow u.offsets.
+func (u *resultUses) moving(path string, e *script.Expr) *script.Expr {
+	of := e.Number
+	e.Number = func(f *script.Frame) float64 {
+		if offset := u.offsets[path]; offset != 0 {
+			return of(f) + offset
+		}
+		return of(f)
+	}
+	return e
+}
+
 // warmUpName is the name of the scenario's warm-up, unless the scenario declares that name itself.
 const warmUpName = "warm_up"
 
+// expr compiles a number that sweeps do not store. g.name says what it is.
 func (g numericResult) expr() *script.Expr {
+	return g.exprOr(func(r *storedRun) float64 { return r.miss(g.name) })
+}
+
+// exprOr compiles a number that a function can also read from a stored run.
+func (g numericResult) exprOr(stored func(*storedRun) float64) *script.Expr {
 	return &script.Expr{Type: g.typ, Steady: true, Number: func(f *script.Frame) float64 {
-		return g.of((*sim.Final)(f.Self))
+		from := (*resultSource)(f.Self)
+		if from.stored != nil {
+			return stored(from.stored)
+		}
+		return g.of(from.final)
 	}}
 }
 
@@ -90,18 +113,14 @@ func (s resultScope) names() []script.Member {
 	c := s.compiler
 	w := c.world
 	var names []script.Member
-	add := func(path string, t script.Type, of func(*sim.Final) float64) {
+	addWith := func(path string, t script.Type, of func(*sim.Final) float64, stored func(*storedRun) float64) {
 		names = append(names, script.Member{Name: path, Get: func() *script.Expr {
 			s.uses.paths = append(s.uses.paths, path)
-			uses := s.uses
-			moved := func(f *sim.Final) float64 {
-				if offset := uses.offsets[path]; offset != 0 {
-					return of(f) + offset
-				}
-				return of(f)
-			}
-			return numericResult{typ: t, of: moved}.expr()
+			return s.uses.moving(path, numericResult{typ: t, of: of}.exprOr(stored))
 		}})
+	}
+	add := func(path string, t script.Type, of func(*sim.Final) float64) {
+		addWith(path, t, of, func(r *storedRun) float64 { return r.number(path) })
 	}
 	addSeries := func(list []*series) {
 		for _, o := range list {
@@ -112,7 +131,7 @@ func (s resultScope) names() []script.Member {
 		}
 	}
 	addSeries(w.series)
-	add("end", secondsType(), func(f *sim.Final) float64 { return f.End.Seconds() })
+	addWith("end", secondsType(), func(f *sim.Final) float64 { return f.End.Seconds() }, (*storedRun).endInSeconds)
 	for _, t := range w.templates {
 		for _, slot := range t.slots {
 			addSeries(slot.gauges)
@@ -209,7 +228,8 @@ func (s resultScope) Lookup(name string, want script.Type) *script.Expr {
 		return e
 	}
 	s.uses.warmUp = true
-	return numericResult{typ: secondsType(), of: func(f *sim.Final) float64 { return f.WarmUp().Seconds() }}.expr()
+	warmUp := numericResult{typ: secondsType(), of: func(f *sim.Final) float64 { return f.WarmUp().Seconds() }}
+	return warmUp.exprOr(func(r *storedRun) float64 { return r.warmUp })
 }
 
 func (s resultScope) Help(name string) string {
@@ -283,10 +303,10 @@ func (out *outputs) readResults() func(*sim.Final) (map[string]any, error) {
 	own := map[string]*script.Expr{}
 	names := []string{}
 	var ignoringWarmUp []string
-	var formulas []ownResult
+	var entries []ownResult
 	unitOf := map[string]string{}
 	sources := map[string][]string{"end": nil, "platforms": nil, "strength": nil}
-	for _, e := range out.doc.Section("results").Entries() {
+	for _, e := range out.doc.Section(formulas.Key).Entries() {
 		if ValidName(e.Key, e.Value.Key()) && out.isResult(e.Key) {
 			e.Value.Key().Errorf("choose another name", "there is already a result called %s", e.Key)
 		}
@@ -306,19 +326,24 @@ func (out *outputs) readResults() func(*sim.Final) (map[string]any, error) {
 		unitOf[e.Key] = unit
 		sources[e.Key] = uses.paths
 		names = append(names, e.Key)
-		formulas = append(formulas, ownResult{e.Key, value, &uses})
+		entry := ownResult{name: e.Key, value: value, uses: &uses, node: e.Value}
+		entry.ignoresWarmUp = slices.Contains(ignoringWarmUp, e.Key)
+		entries = append(entries, entry)
 	}
-	out.declareMargins(formulas)
+	out.declareMargins(entries)
 	w.markAnswers(len(names) > 0, out.doc.NamedAnswers())
 	info := out.describeResults(names, unitOf)
 	info.Sources = sources
 	info.Shown.Titles = out.resultTitles(names)
-	info.Shown.Repeats = repeatedResults(formulas)
+	info.Shown.Repeats = repeatedResults(entries)
 	info.Shown.Unplotted = out.unplotted
 	if all := w.machines; all != nil && !all.inResults {
 		info.SkipShares = func() { all.skipped = true }
 	}
 	out.builder.DescribeResults(info)
+	out.doc.DescribeFormulas(func(p *sim.Program) *formulas.Section {
+		return out.values.compiler.describeFormulas(p, entries)
+	})
 	out.doc.ListResults(func() []string { return slices.Concat(names, w.resultPaths()) })
 	return func(f *sim.Final) (map[string]any, error) {
 		if f.WarmUp() > 0 && len(ignoringWarmUp) > 0 {

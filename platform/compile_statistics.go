@@ -34,7 +34,7 @@ func (s selected) find(f *sim.Final) sim.Stats {
 }
 
 func (s selected) quantile(p float64) *script.Expr {
-	return numericResult{typ: s.typ, of: func(f *sim.Final) float64 {
+	return numericResult{name: "a quantile of " + s.name, typ: s.typ, of: func(f *sim.Final) float64 {
 		recorder, ok := f.Measured.(interface {
 			Quantile(int, int, float64) float64
 		})
@@ -72,7 +72,8 @@ func (s selected) expr(c *compiler) *script.Expr {
 	s.inResults = true
 	compile := func(of statistic) func() *script.Expr {
 		return func() *script.Expr {
-			e := numericResult{typ: of.typ, of: func(f *sim.Final) float64 { return of.of(s.find(f)) }}.expr()
+			number := numericResult{typ: of.typ, of: func(f *sim.Final) float64 { return of.of(s.find(f)) }}
+			e := number.exprOr(func(r *storedRun) float64 { return s.stored(c.world, of, r) })
 			if s.function == "count" || of.name == "count" || of.name == "sum" {
 				e.Powers.Total = 1
 			}

@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -12,15 +13,18 @@ type ownResult struct {
 	name  string
 	value *script.Expr
 	uses  *resultUses
+	node  scenario.Node
+	// ignoresWarmUp is set if a run with a warm-up must refuse the formula.
+	ignoresWarmUp bool
 }
 
 // margin adds up how far the formula moves when each result in it is moved by its own margin. The
 // setting is that of the result that moves it most.
-func (x ownResult) margin(w *World, f *sim.Final, known map[string]sim.Margin) (m sim.Margin, has bool) {
+func (x ownResult) margin(w *World, from *resultSource, known map[string]sim.Margin) (m sim.Margin, has bool) {
 	defer func() { x.uses.offsets = nil }()
 	valueWith := func(path string, offset float64) float64 {
 		x.uses.offsets = map[string]float64{path: offset}
-		switch v := w.result(x.value, f).(type) {
+		switch v := w.result(x.value, from).(type) {
 		case float64:
 			return v
 		case bool:

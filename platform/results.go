@@ -31,7 +31,7 @@ func (w *World) allResults(f *sim.Final, own map[string]*script.Expr) map[string
 	}
 	w.machines.addResults(f, results)
 	for name, e := range own {
-		results[name] = w.result(e, f)
+		results[name] = w.result(e, &resultSource{final: f})
 	}
 	for _, review := range w.reviews {
 		review(f)
@@ -86,7 +86,7 @@ func orNull(x float64) any {
 
 // result computes an expression of the section results. It is nil if that fails, as in a division
 // by a count of 0.
-func (w *World) result(e *script.Expr, f *sim.Final) (value any) {
+func (w *World) result(e *script.Expr, from *resultSource) (value any) {
 	defer func() {
 		if r := recover(); r != nil {
 			if _, ok := r.(*sim.Breach); !ok {
@@ -95,7 +95,7 @@ func (w *World) result(e *script.Expr, f *sim.Final) (value any) {
 		}
 	}()
 	frame := &w.newPlatform(w.frameSlots).frame
-	frame.Self = unsafe.Pointer(f)
+	frame.Self = unsafe.Pointer(from)
 	if e.Type.Kind == script.Bool {
 		value = (*bool)(nil) // If the expression fails, a sweep still knows the type.
 		return e.Bool(frame)

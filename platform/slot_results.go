@@ -58,7 +58,7 @@ func (s *Slot) Outcome(name, unit string, of func(p *Platform, end sim.Time) flo
 		case !one.OK():
 			return one
 		case one.Const && one.Handle(nil) != 0:
-			return numericResult{typ: typ, of: over(sim.EntityID(one.Handle(nil)), mean)}.expr()
+			return numericResult{path + " of one platform", typ, over(sim.EntityID(one.Handle(nil)), mean)}.expr()
 		}
 		return call.Report("specify it by name", "the platform must be known before the run")
 	})

@@ -3,6 +3,7 @@ package platform
 import (
 	"sync"
 
+	"github.com/simnode/simnode/internal/results/formulas"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
@@ -60,6 +61,8 @@ type World struct {
 	numericResults []numericResult
 	// reviews holds the functions of Slot.OnResults.
 	reviews []func(*sim.Final)
+	// studyWarnings describe the warnings of Slot.WarnsIfAsked.
+	studyWarnings []func() formulas.Warning
 	// machines is nil unless the scenario has the result time_shares.
 	machines *machines
 	// declined is nil unless a template accepts a command.

@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/results/formulas"
 	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
@@ -68,6 +69,8 @@ type Document struct {
 	formats       []string
 	// listResults is what ListResults was given, or nil.
 	listResults func() []string
+	// describeFormulas is what DescribeFormulas was given, or nil.
+	describeFormulas func(*sim.Program) *formulas.Section
 	// inputs holds the hash of every file that was read, and of every text given to DependsOn.
 	inputs map[string][32]byte
 	// tables holds the tables that setup has read, until the document is closed.

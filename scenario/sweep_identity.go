@@ -6,15 +6,23 @@ import (
 	"strconv"
 
 	"github.com/simnode/simnode/internal/reading/paramstruct"
+	"github.com/simnode/simnode/internal/results/formulas"
 	"github.com/simnode/simnode/sim"
 )
 
 // Family is like Hash, but leaves out the design, and the order and the values of the factors. Points
 // of templates of one family are the same scenario if they have the same PointHash.
-func (t *Template) Family() [32]byte {
+func (t *Template) Family() [32]byte { return t.familyWithout() }
+
+// FamilyOfRuns is like Family, but also leaves out the section results. It is for simnode's own
+// sweeps.
+func (t *Template) FamilyOfRuns() [32]byte { return t.familyWithout(formulas.Key) }
+
+func (t *Template) familyWithout(sections ...string) [32]byte {
 	l := *t.first
 	l.params = l.shallowParams()
 	l.root = l.root.Clone()
+	l.root.Remove(sections...)
 	l.warmUp = l.fixedWarmUp()
 	varied := map[string]*factor{}
 	for _, f := range l.factors {

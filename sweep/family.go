@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/simnode/simnode/internal/program/arithmetic"
 )
@@ -41,6 +42,8 @@ type earlierRuns struct {
 	build string
 	// paths are the varied paths, in the order of these designs.
 	paths []string
+	// edition is nil unless the rows have another section results, and must be rewritten.
+	edition *edition
 }
 
 // familyMark returns the name of the file that makes the sweep with an id a member of this sweep's
@@ -127,31 +130,39 @@ func (s *Sweep) pathsOfMembers(ctx context.Context, store *outputStore, files []
 	return byID, nil
 }
 
-// openFamily indexes the rows of the family's other members, those of the preferred build first. It
-// returns nil if there are none.
+// openFamily indexes the rows of the family's other members and of the sweep's editions, those of
+// the preferred build first. It returns nil if there are none.
 func (c *checker) openFamily(ctx context.Context, adopt func() error) (*family, error) {
+	editions, err := c.editions(ctx, c.store)
 	names := c.familyFiles(c.store)
-	if len(names) == 0 {
-		return nil, nil
+	if err != nil || len(names)+len(editions) == 0 {
+		return nil, err
 	}
 	pathsByID, err := c.pathsOfMembers(ctx, c.store, names)
 	if err != nil {
 		return nil, err
 	}
+	names = append(names, c.store.editionFiles(editions)...)
 	if err := c.store.download(ctx, names, c.ledger.dir); err != nil {
 		return nil, err
 	}
 	var all []*earlierRuns
 	for _, name := range names {
 		build, paths := buildOf(name), pathsByID[idOf(name)]
-		if paths == nil {
+		edition := editions[idOf(name)]
+		if edition != nil {
+			paths = edition.variedPaths()
+		} else if paths == nil {
 			continue
 		}
-		i := slices.IndexFunc(all, func(r *earlierRuns) bool { return r.build == build && slices.Equal(r.paths, paths) })
+		i := slices.IndexFunc(all, func(r *earlierRuns) bool {
+			return r.build == build && slices.Equal(r.paths, paths) && r.edition == edition
+		})
 		if i < 0 {
 			i = len(all)
 			ledger := c.newLedger(c.ledger.dir, "", c.counted, c.ledger.review)
 			all = append(all, &earlierRuns{ledger: ledger, points: map[string][]int{}, build: build, paths: paths})
+			all[i].edition = edition
 		}
 		if err := all[i].load(name); err != nil {
 			return nil, err
@@ -172,7 +183,8 @@ func (r *earlierRuns) load(name string) error {
 		// Decoding every row would be slow. readKeyed checks the key of those that are used.
 		_, rest, found := bytes.Cut(data, []byte(`"key":"`))
 		key, _, _ := bytes.Cut(rest, []byte(`"`))
-		if known := r.points[string(key)]; found && !slices.Contains(known, point) {
+		hasKey := found || len(r.paths) == 0 // The only point of a sweep has the empty key.
+		if known := r.points[string(key)]; hasKey && !slices.Contains(known, point) {
 			r.points[string(key)] = append(known, point)
 		}
 	})
@@ -185,6 +197,8 @@ type family struct {
 	members []*earlierRuns
 	// adopt must succeed before this program adds a row to the ledger.
 	adopt func() error
+	// explained is done once the user knows why runs of an edition are computed again.
+	explained sync.Once
 }
 
 // earlierRow is a row of another design, with the number that its point has in this design.
@@ -206,8 +220,8 @@ func (f *family) copyRuns(ctx context.Context, point int, replications []int, ro
 		return nil
 	}
 	from, to := open[0], open[len(open)-1]+1
-	earlier, err := f.preferredRows(point, from, to)
-	if err != nil || len(earlier) == 0 {
+	earlier, obstacles, err := f.preferredRows(ctx, point, from, to)
+	if err != nil || len(earlier)+len(obstacles) == 0 {
 		return err
 	}
 	// A row that is not reusable still hides the rows of less preferred builds.
@@ -239,6 +253,11 @@ func (f *family) copyRuns(ctx context.Context, point int, replications []int, ro
 		}
 		rows[i] = copies[i]
 	}
+	for _, i := range open {
+		if _, have := rows[i]; !have && obstacles[i] != "" {
+			f.explained.Do(func() { f.Notify("stored runs are computed again: " + obstacles[i]) })
+		}
+	}
 	return nil
 }
 
@@ -256,8 +275,11 @@ func (f *family) append(ctx context.Context, r earlierRow) error {
 }
 
 // preferredRows returns the preferred row among the other designs for each replication of a point in
-// [from, to). Among rows of equal rank, that is one which can be copied.
-func (f *family) preferredRows(point, from, to int) (map[int]earlierRow, error) {
+// [from, to). Among rows of equal rank, that is one which can be copied. obstacles says, by
+// replication, why the row of an edition could not be rewritten.
+func (f *family) preferredRows(
+	ctx context.Context, point, from, to int,
+) (preferred map[int]earlierRow, obstacles map[int]string, _ error) {
 	ownKey := f.pointKey(point)
 	renumbered := func(r Row) Row {
 		r.Point = point
@@ -266,26 +288,37 @@ func (f *family) preferredRows(point, from, to int) (map[int]earlierRow, error) 
 		return r
 	}
 	isOutdated := func(r Row) bool { return f.ledger.review.IsOutdated(renumbered(r)) }
-	preferred := map[int]earlierRow{}
+	preferred, obstacles = map[int]earlierRow{}, map[int]string{}
 	for _, runs := range f.members {
 		key := f.pointKeyWith(runs.paths, point)
 		for _, was := range runs.points[key] {
 			rows, err := runs.ledger.readKeyed(key, was, from, to, isOutdated)
 			if err != nil {
-				return nil, err
+				return nil, nil, err
 			}
+			var rewriter *rewriter
 			for i, r := range rows {
 				if runs.build != f.build && r.Error == "" && !f.servesOtherDesign(r) {
 					continue
 				}
 				best, isFound := preferred[i]
-				if !isFound || r.rank < best.rank || (r.rank == best.rank && !f.canCopy(best.Row)) {
-					preferred[i] = earlierRow{renumbered(r), runs.build}
+				isBetter := !isFound || r.rank < best.rank || (r.rank == best.rank && !f.canCopy(best.Row))
+				if !isBetter || (runs.edition != nil && r.Error != "") {
+					continue
 				}
+				if runs.edition != nil {
+					if rewriter == nil {
+						rewriter = f.newRewriter(ctx, point, runs.edition, r)
+					}
+					if r, obstacles[i] = rewriter.rewrite(r); obstacles[i] != "" {
+						continue
+					}
+				}
+				preferred[i] = earlierRow{renumbered(r), runs.build}
 			}
 		}
 	}
-	return preferred, nil
+	return preferred, obstacles, ctx.Err()
 }
 
 // servesOtherDesign reports whether a row of another build, unless it is outdated, can stand for a

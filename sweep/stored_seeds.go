@@ -3,6 +3,7 @@ package sweep
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/simnode/simnode/internal/archive/turns"
@@ -36,12 +37,16 @@ func (s *Sweep) WithSeedsIn(ctx context.Context, o Options) (*Sweep, error) {
 }
 
 // withStoredSeeds returns s with a seed for each point if an earlier release has begun it so in the
-// store, perhaps with other points. Otherwise it returns s.
+// store, perhaps with other points or results. Otherwise it returns s.
 func (s *Sweep) withStoredSeeds(ctx context.Context, store *outputStore, c *counted) (*Sweep, error) {
 	if !s.Template.SharesByDefault {
 		return s, nil
 	}
-	ids := s.otherMembers(store)
+	editions, err := s.editions(ctx, store)
+	if err != nil {
+		return nil, err
+	}
+	ids := append(s.otherMembers(store), slices.Sorted(maps.Keys(editions))...)
 	if c != nil { // A user's model begins anew unless it has adopted the rows.
 		ids = slices.DeleteFunc(ids, func(id string) bool { return !store.hasRows(id) })
 	}

@@ -135,7 +135,7 @@ func (c *checker) checkPoints(ctx context.Context, build string) error {
 			break
 		}
 		var was *Row
-		if was, unread = c.sampleOf(point, spans[point]); unread != nil {
+		if was, unread = c.sampleOf(ctx, point, spans[point]); unread != nil {
 			break
 		}
 		if was == nil {
@@ -279,7 +279,7 @@ func (c *checker) checkInputs(ctx context.Context) error {
 		return nil
 	}
 	point := c.samples[builds[0]].Point
-	was, err := c.sampleOf(point, c.ledger.spansOf(builds[0])[point])
+	was, err := c.sampleOf(ctx, point, c.ledger.spansOf(builds[0])[point])
 	if was == nil || was.predates(len(c.Template.Model.Corrections)) {
 		return err // The summary already says that an older run may differ.
 	}

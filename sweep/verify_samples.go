@@ -3,6 +3,7 @@ package sweep
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"maps"
 	"math/bits"
 	"slices"
@@ -44,7 +45,7 @@ func spreadOut(sorted []int) []int {
 // sampleOf returns a row of a point in some spans that has succeeded, counts and is not outdated,
 // or nil. It passes over a row whose place a preferred build has taken: no result uses that row, and
 // a mended model should differ from it.
-func (c *checker) sampleOf(point int, spans []span) (*Row, error) {
+func (c *checker) sampleOf(ctx context.Context, point int, spans []span) (*Row, error) {
 	l := c.ledger
 	// bestRanks holds the results of c.bestRanks, by block.
 	bestRanks := map[int]map[int]int{}
@@ -67,7 +68,7 @@ func (c *checker) sampleOf(point int, spans []span) (*Row, error) {
 			}
 			block := r.Replication / spanSize
 			if bestRanks[block] == nil {
-				if bestRanks[block], err = c.bestRanks(point, block); err != nil {
+				if bestRanks[block], err = c.bestRanks(ctx, point, block); err != nil {
 					return nil, err
 				}
 			}
@@ -80,12 +81,12 @@ func (c *checker) sampleOf(point int, spans []span) (*Row, error) {
 }
 
 // bestRanks returns the rank of the preferred row, in any design, for the replications in a block.
-func (c *checker) bestRanks(point, block int) (map[int]int, error) {
+func (c *checker) bestRanks(ctx context.Context, point, block int) (map[int]int, error) {
 	from, to := block*spanSize, (block+1)*spanSize
 	stored, err := c.ledger.Read(point, from, to)
 	var earlier map[int]earlierRow
 	if err == nil && c.drive.family != nil {
-		earlier, err = c.drive.family.preferredRows(point, from, to)
+		earlier, _, err = c.drive.family.preferredRows(ctx, point, from, to)
 	}
 	ranks := map[int]int{}
 	for i, r := range stored {

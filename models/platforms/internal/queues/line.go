@@ -3,6 +3,7 @@ package queues
 import (
 	"iter"
 
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -102,6 +103,7 @@ func newLine[T any](slot *platform.Slot, set lineSettings, s server[T]) *line[T]
 	slot.HasQueue()
 	slot.Later(func() { l.series = defineLineStatistics(slot) })
 	slot.OnResults(l.warnOfLeftOut)
+	slot.WarnsIfAsked(warning.Unserved, func() bool { return l.series.hidesRefused(slot.World()) }, l.mayRefuseMany)
 	w := slot.World()
 	ownerGone := w.Text("gone")
 	l.tooLate = w.Text("patience")

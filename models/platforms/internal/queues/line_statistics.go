@@ -1,6 +1,8 @@
 package queues
 
 import (
+	"math"
+
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -130,6 +132,16 @@ func (l *line[T]) warnOfLeftOut(f *sim.Final) {
 	} else if !slot.Single() {
 		l.warnOfGrowth(f)
 	}
+}
+
+// mayRefuseMany reports whether the stored results of a run allow for the warning of refused jobs.
+func (l *line[T]) mayRefuseMany(result func(name string) float64) bool {
+	gone := result("refused.total")
+	if l.slot.Single() {
+		gone = result("refused")
+	}
+	came := result("wait.count") + gone + result("waiting.last")
+	return math.IsNaN(came) || gone/came >= notableLeftOut
 }
 
 func warnOfWaiting(f *sim.Final, slot *platform.Slot, where string, waiting, came float64) {
