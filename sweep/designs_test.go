@@ -15,8 +15,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// formulas has results whose sensitivities and optima are known.
-func formulas() sim.Model {
+// knownFunctions has results whose sensitivities and optima are known.
+func knownFunctions() sim.Model {
 	type params struct {
 		A, B, C float64 `default:"0"`
 	}

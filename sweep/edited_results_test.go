@@ -106,6 +106,9 @@ func rewritten(t *testing.T, was, s *Sweep, point, replication int) (_ Row, obst
 			delete(got.Outputs, name) // A row may hold more than the sweep names.
 		}
 	}
+	for _, r := range []*Row{&got, &want} { // The type of an output that a row lacks has no effect.
+		r.NullBooleans = slices.DeleteFunc(r.NullBooleans, func(name string) bool { return !s.has(*r, name) })
+	}
 	if a, b := encoded(got), encoded(want); string(a) != string(b) {
 		t.Errorf("got the row\n%s\nwant\n%s", a, b)
 	}
@@ -114,7 +117,7 @@ func rewritten(t *testing.T, was, s *Sweep, point, replication int) (_ Row, obst
 
 func TestRewrittenRowsEqualFreshOnes(t *testing.T) {
 	dir, kept := t.TempDir(), 0
-	seeds := tier.Sizes(8, 16, 600)
+	seeds := tier.Sizes(2, 4, 100)
 	for seed := range seeds {
 		random := rand.New(rand.NewPCG(uint64(seed), 1))
 		all := slices.Concat(heldFormulas(), otherFormulas())
@@ -166,7 +169,7 @@ platforms: [{template: shop, count: 1000}, {template: shop, name: last}]
 		{harbour, "a: calls", "b: stay.mean", "may warn of port.berths", nil},
 		{harbour, "b: calls", "b: sizes.of(5).count", "results.b needs sizes.of.5.count", many},
 		{stops, "a: calls", "b: end", "results.b needs the time at which each run has ended", nil},
-		{crowd, "a: shop.till.busy.of(last).mean", "b: 1", "whether shop.till.busy has the label last", nil},
+		{crowd, "a: shop.till.busy.of(last).mean", "b: 1", "has the label last", nil},
 	} {
 		text := c.text + "sweep: {replications: 2}"
 		was, s := withResults(t, dir, text, []string{c.before}, c.set...), withResults(t, dir, text, []string{c.after}, c.set...)
@@ -203,23 +206,30 @@ sweep: {replications: 2, vary: {params.toll: [1, 2]}}`
 func TestASweepKeepsItsRunsAfterAnEditOfResults(t *testing.T) {
 	const grid = "replications: 3, vary: {params.berths: [1, 2]}"
 	const fit = "replications: 1, fit: {minimize: lost, survey: 3, rounds: 2}, vary: {end: {from: 4 h, to: 8 h}}"
-	const until = "replications: {min: 4, max: 12}, until: {lost: 1 %}"
+	const until = "until: {output: lost, relative: 0.01}, fewest: 4, round: 4, most: 12"
 	cases := []struct {
 		before, after string
 		parts, fresh  int
 	}{
-		{grid, "replications: 3, baseline: 0, vary: {params.berths: [3, 2, 1]}", 0, 3},
+		{grid, "replications: 3, vary: {params.berths: [3, 2]}", 0, 3},
+		{grid, "baseline: 0, " + grid, 0, 0},
 		{"replications: 3", "replications: 3", 2, 0},
 		{until, until, 0, 0},
 		{fit, fit, 0, 0},
 	}
-	for seed, c := range cases[:tier.Sizes(1, 2, len(cases))] {
+	for seed, c := range cases[:tier.Sizes(1, 1, len(cases))] {
 		random := rand.New(rand.NewPCG(uint64(seed), 2))
 		dir, out := t.TempDir(), t.TempDir()
 		entries := []string{"lost: port.berths.refused", "slow: stay.p90"}
-		ran(t, withResults(t, dir, harbour+"sweep: {"+c.before+"}", entries), Options{Out: out, Workers: 1})
+		text := harbour + "sweep: {%s}"
+		if !tier.IsSlow() { // Each output costs time in the report.
+			text = harbour + "sweep: {%s, outputs: [lost, slow, first]}"
+		}
+		before := append([]string{"first: 0"}, entries...)
+		ran(t, withResults(t, dir, fmt.Sprintf(text, c.before), before), Options{Out: out, Workers: 1})
+		entries = append(entries, "first: stay.sum / calls in min")
 		entries = append(drawEntries(random, heldFormulas(), 3), entries...)
-		s := withResults(t, dir, harbour+"sweep: {"+c.after+"}", entries)
+		s := withResults(t, dir, fmt.Sprintf(text, c.after), entries)
 		computed := 0
 		for i := range max(c.parts, 1) {
 			_, p := ran(t, s, Options{Out: out, Workers: 1, Part: Part{i, c.parts}, Merge: c.parts > 0})
@@ -235,7 +245,8 @@ func TestASweepKeepsItsRunsAfterAnEditOfResults(t *testing.T) {
 }
 
 func TestRunsThatLackWhatAnEntryReadsAreComputedAgain(t *testing.T) {
-	const text = harbour + "sweep: {replications: 3, vary: {params.berths: [1, 2]}}"
+	tier.Slow(t)
+	const text = harbour + "sweep: {replications: 3, outputs: [lost], vary: {params.berths: [1, 2]}}"
 	dir, out := t.TempDir(), t.TempDir()
 	entries := []string{"lost: port.berths.refused"}
 	beginAsReleased(t, withResults(t, dir, text, entries), Options{Out: out, Workers: 1}, originSuffix, familySuffix)

@@ -171,9 +171,7 @@ func (r Row) combine(other Row) Row {
 		for name, sign := range other.Infinite {
 			r.setInfinite(name, sign)
 		}
-		if len(r.NullBooleans) == 0 {
-			r.NullBooleans = other.NullBooleans
-		}
+		r.NullBooleans = slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.NullBooleans, other.NullBooleans))))
 		if len(r.Fixed) == 0 {
 			r.Fixed = other.Fixed
 		}

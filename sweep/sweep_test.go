@@ -90,7 +90,7 @@ func misbehave(p *diceParams) {
 }
 
 func testModels() []sim.Model {
-	return append(models.All(), dice(), depot(), odd(), hog(), formulas(), leaky(), diary(), clinic(), rare(), tripwire(), marathon())
+	return append(models.All(), dice(), depot(), odd(), hog(), knownFunctions(), leaky(), diary(), clinic(), rare(), tripwire(), marathon())
 }
 
 func TestMain(m *testing.M) {
