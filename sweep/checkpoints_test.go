@@ -252,6 +252,23 @@ func TestTheTimeoutCountsTheTimeBeforeACheckpoint(t *testing.T) {
 	wantNoCheckpoints(t, out)
 }
 
+//simnode:race
+func TestTheUsageOfARunCountsTheTimeBeforeACheckpoint(t *testing.T) {
+	tier.Slow(t)
+	s, out := marathonSweep(t, "replications: 1"), t.TempDir()
+	path := stopSlowRuns(t, s, Options{Out: out}, 1)[0]
+	c, _ := parseCheckpoint(filepath.Base(path))
+	if c.processor == 0 {
+		t.Errorf("%s has no processor time", path)
+	}
+	c.wall, c.processor = 2*time.Hour, time.Hour
+	check(t, os.Rename(path, filepath.Join(filepath.Dir(path), c.fileName())))
+	wantContinued(t, s, Options{Out: out})
+	if u := storedRow(t, out, 0).Usage; u.Wall.Truncate(time.Hour) != c.wall || u.Processor.Truncate(time.Hour) != c.processor {
+		t.Errorf("got %+v", u)
+	}
+}
+
 func TestTheCheckpointOfAnotherProgramCountsLikeItsRows(t *testing.T) {
 	tier.Full(t)
 	s, other := marathonSweep(t, "replications: 2"), buildNamed("a")

@@ -25,6 +25,8 @@ const (
 	Stopped State = "stopped"
 	// Failed is Stopped after a run that ends the sweep.
 	Failed State = "failed"
+	// Outdated is Stopped if stored runs do not count, since they lack a correction of simnode.
+	Outdated State = "outdated"
 	// Unmerged means that all runs are stored, but their results are not written.
 	Unmerged State = "unmerged"
 	// Finished means that the results of all runs are written.
@@ -200,6 +202,8 @@ func (w *Watcher) state(ctx context.Context, isAtWork bool) (State, error) {
 		return Unmerged, nil
 	case c.fatal != nil:
 		return Failed, nil
+	case len(w.ledger.review.Corrections()) > 0:
+		return Outdated, nil
 	}
 	return Stopped, nil
 }
@@ -247,9 +251,9 @@ func (w *Watcher) notes(state State) (notes []string) {
 		notes = append(notes, fmt.Sprintf("the runs that are left and the estimates are unknown, since %s",
 			w.whyNoModel()))
 	}
-	if lacked := w.ledger.review.Corrections(); len(lacked) > 0 {
-		notes = append(notes, fmt.Sprintf("stored runs do not count, because simnode has since been corrected (%s); "+
-			"the sweep's command computes them again", strings.Join(lacked, "; ")))
+	if lacked := w.ledger.review.Corrections(); len(lacked) > 0 && (state == Outdated || state == Running) {
+		notes = append(notes, fmt.Sprintf("some stored runs do not count, because simnode has since been corrected (%s)",
+			strings.Join(lacked, "; ")))
 	}
 	if w.isReleased && state == Stopped {
 		notes = append(notes, "an earlier release has started this sweep, and would not show that it is still at work")

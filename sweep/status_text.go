@@ -73,6 +73,8 @@ func (st *Status) stateText() string {
 	switch st.State {
 	case Stopped:
 		return "stopped; the same command continues it"
+	case Outdated:
+		return "outdated; the same command computes the affected runs again"
 	case Unmerged:
 		return "unmerged; all runs are stored, and sweep merge or the same command writes the results"
 	}

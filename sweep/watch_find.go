@@ -11,7 +11,6 @@ import (
 	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/scenario"
-	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -163,7 +162,7 @@ func (w *Watcher) sweepsOfResults() []*Sweep {
 		return nil
 	}
 	name := filepath.Join(w.where, asrun.Scenario)
-	bundle, err := scenario.PackSweep(name, scenario.Options{Models: append([]sim.Model{}, w.models...)})
+	bundle, err := scenario.PackSweep(name, scenario.Options{Models: w.models})
 	if err != nil {
 		return nil
 	}

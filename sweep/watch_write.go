@@ -74,7 +74,7 @@ func (w *Watcher) driveForResults(ctx context.Context, isWhole bool) (*Drive, er
 		err = cmp.Or(d.recordUnfinished(ctx), w.recallChecks(ctx, d))
 	}
 	if err == nil && d.runs == 0 {
-		err = usage.Errorf("%s has no finished run that counts; status shows what is at work", w.store)
+		err = usage.Errorf("%s has no finished run that counts: %s status says more", w.store, w.sweep.Program)
 	}
 	return d, err
 }
