@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/models"
@@ -117,12 +117,6 @@ func TestResultsSoFarAreThoseOfARunThatEndsAtTheCheckpoint(t *testing.T) {
 	if page := must(os.ReadFile(filepath.Join(out, summary.Page)))(t); !bytes.Contains(page, []byte("so far: up to "+s.End.String())) {
 		t.Error("the report is not marked")
 	}
-	for range wait.Poll(ctx, time.Millisecond) {
-		if standing, _ := saved.ReadStanding(ctx, o.Checkpoints.Archive); standing.Checkpoint != nil {
-			break
-		}
-	}
-	look(o.Checkpoints.Archive, "archived")
 
 	_ = run.Stop(ctx)
 	_, _ = run.Wait(ctx)
@@ -134,12 +128,18 @@ func TestResultsSoFarAreThoseOfARunThatEndsAtTheCheckpoint(t *testing.T) {
 				t.Errorf("results of %s into %s: %v", where, taken, err)
 			}
 		}
-		if _, err := ResultsSoFar(ctx, nil, where, out); err == nil || strings.Contains(err.Error(), "simnode-snapshot") {
+	}
+	if tier.IsSlow() {
+		look(o.Checkpoints.Archive, "archived")
+		if _, err := ResultsSoFar(ctx, nil, o.Checkpoints.Archive, out); !usage.Is(err) {
 			t.Errorf("without the model: %v", err)
 		}
 	}
 	if after := versions(t, dir); !maps.Equal(before, after) {
 		t.Errorf("the run's files were\n%v\nand are\n%v", before, after)
+	}
+	if !tier.IsSlow() {
+		return
 	}
 
 	// The archive keeps the earlier end in its settings.
@@ -155,6 +155,7 @@ func TestResultsSoFarAreThoseOfARunThatEndsAtTheCheckpoint(t *testing.T) {
 //
 //simnode:race
 func TestResultsSoFarAreWholeAndSayWhatTheyLack(t *testing.T) {
+	tier.Slow(t)
 	for _, c := range []struct {
 		scenario, end string
 		every         sim.Duration

@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/internal/archive/attempts"
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/formats/written"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/sweep"
 	"github.com/simnode/simnode/usage"
@@ -50,12 +51,13 @@ func isPlace(cmd *cobra.Command, arg string) bool {
 // holdsWork reports whether a directory has work that status and results can read.
 func holdsWork(dir string) bool {
 	info, err := os.Stat(filepath.Join(dir, attempts.LedgerDir))
-	return dir != "" && err == nil && info.IsDir()
+	isSweep := err == nil && info.IsDir()
+	return dir != "" && (isSweep || saved.HoldsWork(dir))
 }
 
 func noWorkIn(where string) error {
-	return diagnosis.NothingStored.Wrap(usage.Errorf("%s has no ledger of a sweep: specify the --out of a sweep",
-		archive.Shown(where)))
+	return diagnosis.NothingStored.Wrap(usage.Errorf("%s has neither a sweep nor a run: specify the --out "+
+		"of a sweep, or the --data or --archive of a run", archive.Shown(where)))
 }
 
 // statusOfPlace implements "status WHERE". usageCSV is the value of --usage-csv.
@@ -70,7 +72,12 @@ func (e *Env) statusOfPlace(ctx context.Context, where, format, usageCSV string)
 	defer w.Close()
 	status, err := w.Status(ctx)
 	if errors.Is(err, sweep.ErrNoSweep) {
-		return noWorkIn(where)
+		return withRunIn(where, func(where string) error {
+			if usageCSV != "" {
+				return usage.Errorf("--usage-csv applies to a sweep, and %s has none", archive.Shown(where))
+			}
+			return e.statusOfRun(ctx, where, format)
+		})
 	}
 	if err == nil && usageCSV != "" {
 		err = w.WriteUsage(ctx, usageCSV)
@@ -106,7 +113,7 @@ func (e *Env) resultsOfPlace(ctx context.Context, where, dir, format string) err
 	defer w.Close()
 	s, err := w.WriteResults(ctx, dir, e.Notify)
 	if errors.Is(err, sweep.ErrNoSweep) {
-		return noWorkIn(where)
+		return withRunIn(where, func(where string) error { return e.resultsOfRun(ctx, where, dir, format) })
 	}
 	if err != nil {
 		return err

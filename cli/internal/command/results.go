@@ -14,13 +14,14 @@ func (e *Env) resultsCommand() *cobra.Command {
 	dir := ""
 	cmd := &cobra.Command{
 		Use:   "results [JOB | WHERE] [flags]",
-		Short: "Fetch the summary and files of a finished job, or the results so far of a sweep",
+		Short: "Fetch the summary and files of a finished job, or the results so far of a sweep or run",
 		Long: `Prints the summary of a finished job, in the same format as run or sweep. With --out, also downloads its files
 through any node. JOB defaults to your last finished job. If the cluster has an archive, JOB may also be a job that
 status no longer lists.
 
 WHERE is the --out of a sweep, a directory or an object store, and needs no cluster. Its results are made from the runs
-that are stored, and are partial unless those are all. No run is computed, and nothing is changed there.
+that are stored, and are partial unless those are all. No run is computed, and nothing is changed there. WHERE may also
+be the --data or --archive of a run, which may be going on. Its results so far come from its latest checkpoint.
 
 ` + clientCodes,
 		Args: oneJob,

@@ -3,15 +3,37 @@ package command
 import (
 	"cmp"
 	"context"
+	"errors"
+	"strings"
 	"time"
 
+	"github.com/simnode/simnode/internal/archive"
+	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/base/fileurl"
 	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/usage"
 )
 
 // This file is status and results for a single run, in its run directory or its archive.
+
+// withRunIn calls read if a place without a sweep may have a run.
+func withRunIn(where string, read func(where string) error) (err error) {
+	if strings.HasPrefix(where, "file://") { // Opening that as an archive would create it.
+		if where, err = fileurl.Path(where); err != nil {
+			return usage.Wrap(err)
+		}
+	}
+	if !saved.HoldsWork(where) {
+		return noWorkIn(where)
+	}
+	if err = read(where); errors.Is(err, archive.ErrNone) {
+		return diagnosis.NothingStored.Wrap(usage.Errorf("there is no sweep, and %w", err))
+	}
+	return err
+}
 
 // runStatusJSON is the output of status -o json for such a run. Its keys are stable.
 type runStatusJSON struct {

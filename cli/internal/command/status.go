@@ -24,7 +24,7 @@ import (
 func (e *Env) statusCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status [JOB | WHERE] [flags]",
-		Short: "Show the status of cluster jobs, or of a sweep",
+		Short: "Show the status of cluster jobs, or of a sweep or run",
 		Long: `Lists the jobs of a cluster, or describes one. For a job in an HLA federation, it also shows each federate's time,
 lookahead and request, and what it is waiting for.
 
@@ -32,7 +32,8 @@ The table has the newest 100 jobs that have ended, unless --all is given. If the
 when each is kept.
 
 WHERE is the --out of a sweep, a directory or an object store, and needs no cluster. The status of that sweep has its runs,
-the parts at work, the time left and the estimates so far. Nothing is changed there.
+the parts at work, the time left and the estimates so far. Nothing is changed there. WHERE may also be the --data or
+--archive of a run, whose latest checkpoint says how far it has come.
 
 ` + clientCodes,
 		Args: oneJob,
