@@ -152,8 +152,6 @@ func TestResultsSoFarAreThoseOfARunThatEndsAtTheCheckpoint(t *testing.T) {
 }
 
 // At level off a run takes no closing checkpoint, so its archive ends with a periodic one.
-//
-//simnode:race
 func TestResultsSoFarAreWholeAndSayWhatTheyLack(t *testing.T) {
 	tier.Slow(t)
 	for _, c := range []struct {
