@@ -100,7 +100,7 @@ func (o *series) hasAllLabels(r *storedRun) bool {
 	rest, hasTotal := r.Results[o.name+cmp.Or(suffix, ".total")].(float64)
 	prefix := o.name + "." + resultpath.ByLabel + "."
 	for path, value := range r.Results {
-		if n, _ := value.(float64); strings.HasPrefix(path, prefix) && strings.HasSuffix(path, suffix) {
+		if n, isNumber := value.(float64); isNumber && strings.HasPrefix(path, prefix) && strings.HasSuffix(path, suffix) {
 			rest -= n // These are whole numbers, so their order does not matter.
 		}
 	}
