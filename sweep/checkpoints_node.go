@@ -41,6 +41,9 @@ func (p *Pool) TakeCheckpoints(ctx context.Context, o CheckpointOptions) error {
 		orders: checkpointOrders{checkpointSchedule: schedule, Dir: o.Dir, Sweep: s.id},
 		usable: map[int][]runCheckpoint{}, files: map[workers.RunID][]string{},
 	}
+	// On a cluster, to stop and continue is routine, and no reason for a warning.
+	p.checkpoints.sayStopping.Do(func() {})
+	p.checkpoints.sayContinuing.Do(func() {})
 	return nil
 }
 

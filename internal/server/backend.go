@@ -220,7 +220,7 @@ func (b backend) Cluster() api.ClusterStatus {
 func (b backend) Jobs() []*control.Job {
 	var list []*control.Job
 	for _, job := range b.machine.state.Load().Jobs {
-		list = append(list, b.ended.displayed(job))
+		list = append(list, withLastLoss(b.ended.displayed(job)))
 	}
 	return list
 }
@@ -231,7 +231,7 @@ func (b backend) job(id string) *control.Job {
 	if job == nil {
 		return nil
 	}
-	return b.ended.displayed(job)
+	return withLastLoss(b.ended.displayed(job))
 }
 
 // FindJob is job, for package api.

@@ -133,6 +133,8 @@ type Config struct {
 	maxMessage int
 	// hungAfter, if not 0, replaces the package's constant hungAfter in tests.
 	hungAfter time.Duration
+	// sweepCheckpointEvery is sweeps.Host.CheckpointEvery.
+	sweepCheckpointEvery time.Duration
 	// heartbeat is rank.Config.Heartbeat.
 	heartbeat time.Duration
 	// disposable is set for the node of a rank.

@@ -151,13 +151,18 @@ func (n *Node) catchUp(ctx context.Context) error {
 	return backend{n}.Fresh(ctx)
 }
 
-// runDrain moves the node's regions, last copies, bundle files and stored results to other nodes.
-// If that fails, the node stays in service.
+// runDrain moves the node's runs of a sweep, regions, last copies, bundle files and stored results
+// to other nodes. If that fails, the node stays in service.
 func (n *Node) runDrain(ctx context.Context, remove bool) {
 	n.log.Info("draining", "node", n.config.Name)
+	if job := n.machine.state.Load().JobOn(n.config.Name); job != nil && job.Spec.Sweep {
+		n.noteStopIn(job, stopNote("node %s was asked to drain", n.config.Name))
+		n.drain.report("handing over its runs of " + job.ID)
+	}
 	n.cluster.SetDraining(true)
 	limited, cancel := context.WithTimeout(ctx, handOverLimit)
 	defer cancel()
+	n.sweepWorkers.HandOver(limited)
 	err := n.handOver(limited, true)
 	if err == nil {
 		err = n.exec.copies.passOn(limited)

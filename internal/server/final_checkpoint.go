@@ -32,7 +32,7 @@ const (
 
 // windDown takes a final checkpoint and then hands the node's regions over, within Config.Grace.
 // The checkpoint comes first, because the other nodes may be shutting down too. permanent is true
-// if the node will not come back with its disk.
+// if the node will not come back with its disk. The runs of a sweep are handed over meanwhile.
 func (n *Node) windDown(ctx context.Context, permanent bool) {
 	n.windingDown.Store(true)
 	if n.config.Grace <= 0 {
@@ -42,6 +42,7 @@ func (n *Node) windDown(ctx context.Context, permanent bool) {
 	defer cancel()
 	job := n.userOf(n.machine.state.Load())
 	n.cluster.SetDraining(true)
+	defer wait.For(ctx, wait.Go(func() { n.sweepWorkers.HandOver(ctx) }))
 	n.finalCheckpoint(ctx)
 	if !n.concerns(job) {
 		return

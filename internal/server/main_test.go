@@ -20,7 +20,7 @@ import (
 
 func TestMain(m *testing.M) {
 	checkpoint.Probing()
-	sweep.Init([]sim.Model{turnstile()})
+	sweep.Init([]sim.Model{turnstile(), trek()})
 	err := errors.Join(
 		flag.Set("test.parallel", parallelTests()), // the command line overrides this
 		// Parallel tests cannot set the environment, and the mock object store needs credentials.

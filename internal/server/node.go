@@ -258,7 +258,7 @@ func (n *Node) startServing(listener net.Listener) {
 	n.group.Go(n.watchModels)
 	n.group.Go(n.watchMemory)
 	n.group.Go(n.sweeper.Run)
-	n.group.Go(n.sweepWorkers.RemoveKeptTables)
+	n.group.Go(n.sweepWorkers.RemoveLeftovers)
 	if isRemoved(c.Dir) {
 		n.group.Go(n.resumeRemoval)
 	}

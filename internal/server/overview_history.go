@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/server/internal/sweeps"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
@@ -114,8 +115,8 @@ func (m *milestones) restore(state *control.State) {
 		}
 		const gap = "this node has read a snapshot of the cluster's log, so entries are missing"
 		m.add(job.ID, milestone{Kind: kindState, Text: gap})
-		if job.LastLoss != "" {
-			m.add(job.ID, milestone{Kind: kindLoss, Text: job.LastLoss})
+		if loss := withLastLoss(job).LastLoss; loss != "" {
+			m.add(job.ID, milestone{Kind: kindLoss, Text: loss})
 		}
 		for i := range job.Checkpoints {
 			m.add(job.ID, checkpointMilestone(&job.Checkpoints[i]))
@@ -158,8 +159,17 @@ func checkpointMilestone(c *control.Checkpoint) milestone {
 
 // changesOf describes what one command has done to a job.
 func changesOf(was, job *control.Job) (list []milestone) {
-	if n := len(job.Stops); n > 0 && !slices.Equal(was.Stops, job.Stops) {
-		list = append(list, milestone{Kind: kindState, Text: job.Stops[n-1]})
+	for _, note := range job.Stops {
+		switch loss := sweeps.Loss(job, note); {
+		case slices.Contains(was.Stops, note):
+		case loss != "":
+			list = append(list, milestone{Kind: kindLoss, Text: loss})
+		default:
+			list = append(list, milestone{Kind: kindState, Text: note})
+		}
+	}
+	if job.Spec.Sweep && len(job.Nodes()) > 0 && !slices.Equal(was.Nodes(), job.Nodes()) {
+		list = append(list, sweepMilestone(was, job))
 	}
 	if job.Recoveries > was.Recoveries {
 		list = append(list, milestone{Kind: kindLoss, Text: job.LastLoss})
@@ -188,13 +198,30 @@ func changesOf(was, job *control.Job) (list []milestone) {
 	return list
 }
 
+// nodesText names some nodes, or counts them if they are many.
+func nodesText(names []string) string {
+	const mostNamed = 8
+	if len(names) > mostNamed {
+		return fmt.Sprintf("%d nodes", len(names))
+	}
+	return strings.Join(names, ", ")
+}
+
+// sweepMilestone describes a change of a sweep's nodes.
+func sweepMilestone(was, job *control.Job) milestone {
+	nodes := nodesText(job.Nodes())
+	switch {
+	case was.Phase == control.Initialising:
+		return milestone{Kind: kindState, Text: "assigned to " + nodes}
+	case len(was.Nodes()) == 0:
+		return milestone{Kind: kindState, Text: "resumed on " + nodes}
+	}
+	return milestone{Kind: kindMigration, Text: "continued on " + nodes}
+}
+
 // epochMilestone describes the start of a job's epoch.
 func epochMilestone(was, job *control.Job) milestone {
-	const mostNamed = 8
-	nodes := fmt.Sprintf("%d nodes", len(job.Members))
-	if len(job.Members) <= mostNamed {
-		nodes = strings.Join(job.Members, ", ")
-	}
+	nodes := nodesText(job.Members)
 	m := milestone{Kind: kindState}
 	from := "the start"
 	if r := job.Restore; r != nil {

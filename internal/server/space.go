@@ -56,7 +56,7 @@ func (n *Node) storedBytes(context.Context, struct{}) (map[string]int64, error) 
 			isCounted[job.Bundle] = true
 			sizes[job.ID] = n.bundleFiles.size(job.Bundle)
 		}
-		for _, kind := range []string{"jobs", checkpointsDir, sweeps.TablesDir} {
+		for _, kind := range []string{"jobs", checkpointsDir, sweeps.TablesDir, sweeps.CheckpointsDir} {
 			// What cannot be read is left out.
 			_ = filepath.Walk(filepath.Join(n.config.Dir, kind, job.ID), func(_ string, info fs.FileInfo, err error) error {
 				if err == nil && info.Mode().IsRegular() {

@@ -6,9 +6,11 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/internal/server/internal/sweeps"
@@ -18,7 +20,7 @@ import (
 
 // sweepHost returns what package sweeps needs from this node.
 func (n *Node) sweepHost() *sweeps.Host {
-	return &sweeps.Host{
+	h := &sweeps.Host{
 		Name:       n.config.Name,
 		Dir:        n.config.Dir,
 		Workers:    n.config.Workers,
@@ -27,24 +29,60 @@ func (n *Node) sweepHost() *sweeps.Host {
 		Monitor:    n.monitor,
 		Guard:      guard,
 
+		CheckpointEvery: n.config.sweepCheckpointEvery,
+
 		State:   n.machine.state.Load,
 		Watch:   n.machine.watch,
 		While:   n.while,
 		CatchUp: n.catchUp,
 		Commit:  n.commitCommand,
 		End:     n.endSweep,
+		Note:    func(job *control.Job, text string) { n.noteStopIn(job, stopNote("%s", text)) },
 
 		Peers:      n.peers,
 		Nodes:      n.nodes.all,
 		Boot:       func(node string) string { return n.cluster.Boot(node) }, // n.cluster is set later
 		StepDown:   n.StepDown,
 		IsDraining: n.drain.started,
+		IsLeaving:  func() bool { return n.windingDown.Load() || n.drain.started() },
 
 		Unpack:        func(hash string) (*sweep.Sweep, error) { return n.unpackSweep(n.bundle(hash)) },
 		CreateResults: n.store.create,
 		FinishResults: n.finishSweep,
 		IsUnable:      func(err error) bool { return errors.As(blameDisk(err), new(*control.Unable)) },
 	}
+	if n.exec.archive != nil {
+		h.Archive = jobArchive{n.exec.archive, n.exec.runName}
+	}
+	return h
+}
+
+// jobArchive is the sweeps.Archive of a node.
+type jobArchive struct {
+	all     *lazyArchive
+	runName func(job string) string
+}
+
+func (a jobArchive) Look(ctx context.Context, job string, f func(context.Context, *archive.Archive) error) error {
+	_, err := a.all.inRun(ctx, a.all.times.Look, a.runName(job), f)
+	return err
+}
+
+func (a jobArchive) Copy(ctx context.Context, job string, f func(context.Context, *archive.Archive) error) error {
+	_, err := a.all.inRun(ctx, a.all.times.Copy, a.runName(job), f)
+	return err
+}
+
+// withLastLoss returns a job with the LastLoss that the notes of a sweep give.
+func withLastLoss(job *control.Job) *control.Job {
+	for _, note := range slices.Backward(job.Stops) {
+		if loss := sweeps.Loss(job, note); loss != "" {
+			seen := *job
+			seen.LastLoss = loss
+			return &seen
+		}
+	}
+	return job
 }
 
 // finishSweep is sweeps.Host.FinishResults.

@@ -160,6 +160,17 @@ func (g *gatedSweep) driver(nodes []*Node, with func(sweep.Progress) bool) (i in
 func (g *gatedSweep) finish(n *Node) { g.finishBy(client(g.T, n), n) }
 
 func (g *gatedSweep) finishBy(c *api.Client, n *Node) {
+	last, s := g.compareWithLocal(c)
+	if p := last.Sweep; int(p.Runs) != s.Runs || int(p.Failed) != s.Failed || s.Failed == 0 || p.Left != 0 {
+		g.Errorf("progress %+v for %d runs, of which %d failed", p, s.Runs, s.Failed)
+	}
+	if n.machine.state.Load().Job(g.job.ID).Rows != nil {
+		g.Error("the rows are still in the state")
+	}
+}
+
+// compareWithLocal is finish without its checks of the job, whose last progress it returns.
+func (g *gatedSweep) compareWithLocal(c *api.Client) (api.Progress, *sweep.Summary) {
 	g.check(os.RemoveAll(g.tickets))
 	got, want := g.TempDir(), g.TempDir()
 	last := waitForEnd(g.T, c, g.job.ID)
@@ -181,12 +192,7 @@ func (g *gatedSweep) finishBy(c *api.Client, n *Node) {
 			g.Errorf("%s differs", name)
 		}
 	}
-	if p := last.Sweep; int(p.Runs) != s.Runs || int(p.Failed) != s.Failed || s.Failed == 0 || p.Left != 0 {
-		g.Errorf("progress %+v for %d runs, of which %d failed", p, s.Runs, s.Failed)
-	}
-	if n.machine.state.Load().Job(g.job.ID).Rows != nil {
-		g.Error("the rows are still in the state")
-	}
+	return last, s
 }
 
 func reusing(p sweep.Progress) bool { return p.Reused > 0 }

@@ -18,7 +18,8 @@ func refuseUsersFolders(dir string) error {
 			return nil
 		}
 	}
-	for _, name := range []string{"jobs", checkpointsDir, fetchedDir, sweeps.LedgersDir, sweeps.TablesDir, tablesDir} {
+	ofSweeps := []string{sweeps.LedgersDir, sweeps.TablesDir, sweeps.CheckpointsDir}
+	for _, name := range append([]string{"jobs", checkpointsDir, fetchedDir, tablesDir}, ofSweeps...) {
 		path := filepath.Join(dir, name)
 		if entries, _ := stray.ReadDirWithout(path); len(entries) > 0 {
 			return usage.Errorf("%s is not a node's, and the node would remove files from it: %w", path, otherDataDir())

@@ -69,6 +69,18 @@ func (b *sweepBuilds) addRow(r sweep.Row) {
 	}
 }
 
+// admitted returns the builds whose rows count.
+func (b *sweepBuilds) admitted() (builds []string) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, build := range slices.Sorted(maps.Keys(b.verdicts)) {
+		if b.verdicts[build] == nil {
+			builds = append(builds, build)
+		}
+	}
+	return builds
+}
+
 func (b *sweepBuilds) refuse(build string, why error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -158,6 +170,7 @@ func (d *dispatcher) repeat(ctx context.Context, node control.Node, crew string,
 		}
 		b = block{Crew: crew}
 	}
+	d.deleteCheckpoints(ctx, a.Checkpoints)
 	return readRows(bytes.NewReader(a.Rows), func(now sweep.Row) error {
 		switch err := d.sweep.CheckRepetition(was, now); {
 		case err == nil:

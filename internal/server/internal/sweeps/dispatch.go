@@ -9,6 +9,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/semaphore"
@@ -25,6 +26,8 @@ const (
 	blockTime = 500 * time.Millisecond
 	// maxBlock is the maximum number of replications that a node holds.
 	maxBlock = 2048
+	// parallelDeletions is how many checkpoints the leader deletes at once.
+	parallelDeletions = 8
 )
 
 // runKey is a point and a replication.
@@ -43,6 +46,12 @@ type dispatcher struct {
 	tableCopies *semaphore.Weighted
 	// lostTables holds each dataset.File that no node had.
 	lostTables sync.Map
+	// spend gets the checkpoints of each run whose row the drive has taken.
+	spend func([]placed)
+	// deletions has a unit for each checkpoint that may be deleted at once.
+	deletions *semaphore.Weighted
+	// surveys counts the searches for checkpoints that are in progress.
+	surveys atomic.Int32
 
 	mu sync.Mutex
 	// wanted maps each unfinished replication to the channel for its row. Each is either in queue
@@ -51,6 +60,8 @@ type dispatcher struct {
 	queue  []runKey
 	// queued is closed and replaced when the queue grows.
 	queued chan struct{}
+	// checkpoints has those that were seen of each run. Some may have been replaced or moved since.
+	checkpoints map[runKey][]placed
 	// holding counts the replications that each node holds.
 	holding map[string]int
 	// problems maps a node's name to the error of its last request.
@@ -65,6 +76,8 @@ func newDispatcher(host *Host, job *control.Job, s *sweep.Sweep, builds *sweepBu
 		problems: map[string]string{}, timings: map[string]sweep.Timing{}, builds: builds,
 		holding:     map[string]int{},
 		tableCopies: semaphore.NewWeighted(parallelTableCopies),
+		checkpoints: map[runKey][]placed{},
+		deletions:   semaphore.NewWeighted(parallelDeletions),
 	}
 }
 
@@ -83,6 +96,9 @@ func (d *dispatcher) run(ctx context.Context, point int, replications []int, don
 			if err != nil {
 				return err
 			}
+			if complete {
+				d.spend(d.releaseCheckpoints(runKey{r.Point, r.Replication}))
+			}
 		case <-ctx.Done():
 			return ctx.Err()
 		}
@@ -94,9 +110,15 @@ func (d *dispatcher) run(ctx context.Context, point int, replications []int, don
 func (d *dispatcher) enqueueRuns(point int, replications []int, rows chan<- deliveredRow) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	hasBegun := false
 	for _, i := range replications {
-		d.wanted[runKey{point, i}] = rows
-		d.queue = append(d.queue, runKey{point, i})
+		run := runKey{point, i}
+		d.wanted[run] = rows
+		d.queue = append(d.queue, run)
+		hasBegun = hasBegun || d.checkpoints[run] != nil
+	}
+	if hasBegun {
+		d.putBegunFirst()
 	}
 	d.announce()
 }
@@ -131,12 +153,13 @@ func (d *dispatcher) workersOf(nodes []control.Node) (n int) {
 }
 
 // feedNodes runs feed for each node that can work on the sweep, following nodes that join and
-// leave, until ctx is done. When feed fails, the error is noted and feed is run again.
-func (d *dispatcher) feedNodes(ctx context.Context) {
+// leave, until driving is done. It then waits for the checkpoints of the runs in progress, unless
+// term is done too.
+func (d *dispatcher) feedNodes(term, driving context.Context) {
 	var group sync.WaitGroup
 	defer group.Wait()
 	feeding := map[control.Node]context.CancelFunc{}
-	for err := ctx.Err(); err == nil; err = wait.Sleep(ctx, sweepTick) {
+	for err := driving.Err(); err == nil; err = wait.Sleep(driving, sweepTick) {
 		takers := d.takers()
 		for node, stopFeeding := range feeding {
 			if !slices.Contains(takers, node) {
@@ -150,12 +173,16 @@ func (d *dispatcher) feedNodes(ctx context.Context) {
 				continue
 			}
 			d.host.Log.Info("a node joined the sweep", "job", d.job.ID, "node", node.Name)
-			ctx, stopFeeding := context.WithCancel(ctx)
+			ctx, stopFeeding := context.WithCancel(driving)
 			feeding[node] = stopFeeding
 			group.Go(func() {
-				for err := d.feed(ctx, node); ctx.Err() == nil; err = d.feed(ctx, node) {
-					d.noteProblem(node.Name, err.Error())
-					_ = wait.Sleep(ctx, blockTime) // the loop ends with ctx
+				for range wait.Poll(ctx, blockTime) {
+					crew, held := rand.Text(), map[runKey]bool{}
+					err := d.feed(ctx, node, crew, held)
+					if ctx.Err() == nil {
+						d.noteProblem(node.Name, err.Error())
+					}
+					d.recall(term, driving, node.Name, crew, held)
 				}
 			})
 		}
@@ -163,17 +190,17 @@ func (d *dispatcher) feedNodes(ctx context.Context) {
 }
 
 // feed starts workers on a node, and then sends them replications and collects their rows until a
-// request fails.
-func (d *dispatcher) feed(ctx context.Context, node control.Node) error {
-	held, workers := map[runKey]bool{}, runsAtOnce(d.job, node.Workers)
+// request fails. It keeps the replications that the node holds in held.
+func (d *dispatcher) feed(ctx context.Context, node control.Node, crew string, held map[runKey]bool) error {
+	workers := runsAtOnce(d.job, node.Workers)
 	defer d.noteHolding(node.Name, 0)
-	defer d.takeBack(held)
 	defer d.noteTiming(node.Name, sweep.Timing{})
 	defer d.builds.setNode(node, "")
-	b := block{Crew: rand.Text()}
-	if err := d.admit(ctx, node, b.Crew); err != nil {
+	b := block{Crew: crew}
+	if err := d.admit(ctx, node, crew); err != nil {
 		return err
 	}
+	d.survey(ctx, place(node.Name)) // It may have been away with its checkpoints.
 	// busy is the workers' recent busy time in nanoseconds, and finished the number of runs that
 	// they completed in that time. The ratio gives the number of runs that fill blockTime.
 	var busy, finished float64
@@ -184,9 +211,14 @@ func (d *dispatcher) feed(ctx context.Context, node control.Node) error {
 		d.noteHolding(node.Name, len(held))
 		b.At = d.positions(b.Runs)
 		b.WorkerPerRun = d.review.NeedsWorkerPerRun()
+		b.Builds = nil
+		if b.Checkpoints = d.checkpointsOf(b.Runs); b.Checkpoints != nil {
+			b.Builds = d.builds.admitted()
+		}
 		began, before := time.Now(), len(held)
 		a, err := d.send(ctx, node, b)
 		if err == nil {
+			d.noteCheckpoints(a.Checkpoints)
 			err = d.collect(node.Name, held, a.Rows)
 		}
 		if err != nil {
@@ -270,7 +302,15 @@ func (d *dispatcher) collect(node string, held map[runKey]bool, rows []byte) err
 	})
 }
 
-func (d *dispatcher) takeBack(held map[runKey]bool) {
+// recall queues the runs that a crew holds, once it has stopped them at checkpoints or is lost.
+func (d *dispatcher) recall(term, driving context.Context, node, crew string, held map[runKey]bool) {
+	if len(held) == 0 {
+		return
+	}
+	if _, err := d.stopRuns(term, node, crew); err == nil {
+		d.survey(driving, place(node)) // This goes first, since the node may be passing them on.
+	}
+	d.survey(driving, d.host.places()...)
 	runs := slices.SortedFunc(maps.Keys(held), func(a, b runKey) int { return slices.Compare(a[:], b[:]) })
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -315,6 +355,9 @@ func (d *dispatcher) trouble() string {
 		if problem := d.problems[node.Name]; problem != "" {
 			return fmt.Sprintf("node %s cannot work on the sweep: %s", node.Name, problem)
 		}
+	}
+	if d.surveys.Load() > 0 {
+		return "looking for the checkpoints of runs, in any archive and on the nodes"
 	}
 	return ""
 }

@@ -102,7 +102,7 @@ func (w *Driver) serveTerm(ctx context.Context) {
 	defer group.Wait()
 	// driven holds, by job, a channel that is closed when driveJob has returned.
 	driven := map[string]chan struct{}{}
-	for ctx.Err() == nil {
+	for isFirstLook := true; ctx.Err() == nil; isFirstLook = false {
 		// This comes first, so that the state shows what the finished calls of driveJob have
 		// logged.
 		maps.DeleteFunc(driven, func(_ string, over chan struct{}) bool { return wait.IsClosed(over) })
@@ -111,9 +111,10 @@ func (w *Driver) serveTerm(ctx context.Context) {
 			if job.Spec.Sweep && (job.Active() || job.Phase == control.Stopping) && driven[job.ID] == nil {
 				over := make(chan struct{})
 				driven[job.ID] = over
+				isInherited := isFirstLook && job.Active()
 				group.Go(func() {
 					defer close(over)
-					w.driveJob(ctx, job)
+					w.driveJob(ctx, job, isInherited)
 				})
 			}
 		}
@@ -130,16 +131,20 @@ func (w *Driver) serveTerm(ctx context.Context) {
 }
 
 // driveJob runs a sweep and logs its suspension or its end, unless ctx is done first.
-func (w *Driver) driveJob(ctx context.Context, job *control.Job) {
+// isInherited is as in a sweepRun.
+func (w *Driver) driveJob(ctx context.Context, job *control.Job, isInherited bool) {
 	ctx, cancel := w.host.While(crash.Blame(ctx, job), job.ID, func(j *control.Job) bool { return !j.Phase.Ended() })
 	defer cancel()
 	if w.beginSweep(ctx, job) != nil {
 		return
 	}
 	w.host.Log.Info("coordinating a sweep", "job", job.ID)
+	if isInherited {
+		w.host.Note(job, fmt.Sprintf("node %s took over as the coordinator", w.host.Name))
+	}
 	end := &control.End{Job: job.ID, Phase: control.Done}
 	err := w.host.Guard("the sweep", func() (err error) {
-		end.Result, err = w.complete(ctx, job)
+		end.Result, err = w.complete(ctx, job, isInherited)
 		return err
 	})
 	if errors.As(err, new(*sweep.Failure)) {
@@ -195,7 +200,7 @@ func (w *Driver) passOn(ctx context.Context, job *control.Job, cause error) {
 
 // complete runs the missing replications, writes the results and returns their encoding for the
 // Raft log. After a stop or a failed run, it returns partial results along with the error.
-func (w *Driver) complete(ctx context.Context, job *control.Job) ([]byte, error) {
+func (w *Driver) complete(ctx context.Context, job *control.Job, isInherited bool) ([]byte, error) {
 	s, err := w.host.openSweep(job)
 	if err != nil && len(job.Rows) > 0 {
 		return nil, &control.Unable{Err: err} // another program could set it up
@@ -230,6 +235,7 @@ func (w *Driver) complete(ctx context.Context, job *control.Job) ([]byte, error)
 	ledger := &loggedLedger{Ledger: files}
 	d := newDispatcher(w.host, job, s, builds)
 	d.review = review
+	d.spend = ledger.spend
 	drive := &sweep.Drive{
 		Sweep:    s,
 		Ledger:   ledger,
@@ -242,7 +248,7 @@ func (w *Driver) complete(ctx context.Context, job *control.Job) ([]byte, error)
 	drive.Notify = func(message string) { w.host.Log.Warn(message, "job", job.ID) }
 	drive.TableDir = string(w.host.keptTables(job.ID))
 	drive.FetchTable = d.fetchTable
-	run := &sweepRun{dispatcher: d, drive: drive, began: time.Now(), trends: &w.trends}
+	run := &sweepRun{dispatcher: d, drive: drive, began: time.Now(), trends: &w.trends, isInherited: isInherited}
 	if job.Active() {
 		w.runs.Store(job.ID, run)
 		defer w.runs.CompareAndDelete(job.ID, run)

@@ -3,7 +3,7 @@
 // The leader's [Driver] runs a sweep as a sweep.Drive. Its runner is a dispatcher, which hands
 // blocks of replications to the [Workers] of each node. Its ledger is copied to the Raft log, so
 // the next leader simply drives the sweep again. A replication may be computed twice, but the drive
-// counts it once.
+// counts it once. A run that loses its worker continues from its checkpoint, on any node.
 package sweeps
 
 import (
@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/server/crash"
 	"github.com/simnode/simnode/internal/server/internal/calls"
@@ -26,7 +27,11 @@ type Host struct {
 	Workers int
 	// UnableWait is control.Config.UnableWait.
 	UnableWait time.Duration
-	Log        *slog.Logger
+	// CheckpointEvery is sweep.CheckpointOptions.Every.
+	CheckpointEvery time.Duration
+	// Archive is nil if the node has none.
+	Archive Archive
+	Log     *slog.Logger
 	// Monitor is nil if the node has none.
 	Monitor *crash.Link
 	// Guard calls f, which may run model code, and turns a panic into an error.
@@ -44,6 +49,8 @@ type Host struct {
 	Commit func(context.Context, control.Command) error
 	// End is Commit for the end of a job. It first gives the results a second copy.
 	End func(context.Context, *control.End) error
+	// Note adds a line to a job's control.Job.Stops, without waiting for the Raft log.
+	Note func(job *control.Job, text string)
 
 	Peers *calls.Peers
 	// Nodes returns the cluster's nodes, which the caller must not change.
@@ -53,6 +60,8 @@ type Host struct {
 	// StepDown lets another node lead.
 	StepDown   func(context.Context) error
 	IsDraining func() bool
+	// IsLeaving reports whether the node is being drained or shut down.
+	IsLeaving func() bool
 
 	// Unpack opens the sweep in the bundle with the given hash.
 	Unpack func(bundle string) (*sweep.Sweep, error)
@@ -64,6 +73,14 @@ type Host struct {
 	// IsUnable reports whether an error is a fault of this node, such as a full disk, which another
 	// node may not have.
 	IsUnable func(error) bool
+}
+
+// Archive calls functions with a job's part of the cluster's archive. It abandons a call that hangs,
+// so after an error the caller must leave alone the variables that f writes.
+type Archive interface {
+	// Look is for calls that transfer little data, and Copy for the others.
+	Look(ctx context.Context, job string, f func(context.Context, *archive.Archive) error) error
+	Copy(ctx context.Context, job string, f func(context.Context, *archive.Archive) error) error
 }
 
 // Outcome describes a sweep whose result files have been written.

@@ -26,6 +26,8 @@ type loggedLedger struct {
 
 	mu      sync.Mutex
 	pending []sweep.Row
+	// spent holds the checkpoints of runs whose rows have been appended.
+	spent   []placed
 	stopped bool
 }
 
@@ -39,23 +41,34 @@ func (l *loggedLedger) Append(r sweep.Row) error {
 	return l.Ledger.Append(r)
 }
 
-// take returns and clears the pending rows. If stop is true, no more are collected.
-func (l *loggedLedger) take(stop bool) (rows []sweep.Row) {
+// spend takes the checkpoints of a run whose row has been appended.
+func (l *loggedLedger) spend(checkpoints []placed) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.spent = append(l.spent, checkpoints...)
+}
+
+// take returns and clears the pending rows, and the checkpoints that may go once those are stored.
+// If stop is true, no more rows are collected.
+func (l *loggedLedger) take(stop bool) (rows []sweep.Row, spent []placed) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	rows = l.pending
 	l.pending = nil
+	spent = l.spent
+	l.spent = nil
 	l.stopped = stop
-	return rows
+	return rows, spent
 }
 
 // replicate commits batches until one is refused or ctx is done. In the second case it commits the
-// pending rows first.
-func (l *loggedLedger) replicate(ctx context.Context, commit func(batch []byte) error) (err error) {
+// pending rows first. It passes the checkpoints of committed rows to discard.
+func (l *loggedLedger) replicate(ctx context.Context, commit func(batch []byte) error, discard func([]placed)) (err error) {
 	defer l.take(true)
 	for more := true; more && err == nil; {
 		more = wait.Sleep(ctx, commitEvery) == nil
-		for rows := l.take(false); len(rows) > 0 && err == nil; {
+		rows, spent := l.take(false)
+		for len(rows) > 0 && err == nil {
 			var batch bytes.Buffer
 			zip := gzip.NewWriter(&batch)
 			for lines := json.NewEncoder(zip); len(rows) > 0 && batch.Len() < control.MaxPiece && err == nil; rows = rows[1:] {
@@ -64,6 +77,9 @@ func (l *loggedLedger) replicate(ctx context.Context, commit func(batch []byte) 
 			if err = cmp.Or(err, zip.Close()); err == nil {
 				err = commit(batch.Bytes())
 			}
+		}
+		if err == nil {
+			discard(spent)
 		}
 	}
 	return err

@@ -20,6 +20,8 @@ type sweepRun struct {
 	drive  *sweep.Drive
 	began  time.Time
 	trends *trends
+	// isInherited is set if the sweep has had its nodes under another leader.
+	isInherited bool
 }
 
 // compute drives the sweep until it is complete, fails, is stopped or is to be suspended. The rows
@@ -33,18 +35,17 @@ func (r *sweepRun) compute(ctx context.Context, ledger *loggedLedger) error {
 	defer endDriving()
 	driving, giveUp := context.WithCancelCause(driving)
 	group.Go(func() { giveUp(r.awaitAllRefused(driving)) })
-	group.Go(func() { r.feedNodes(driving) })
+	group.Go(func() {
+		if r.isInherited || r.job.Spent > 0 || len(r.job.Rows) > 0 {
+			r.recallAll(driving, r.isInherited)
+		}
+		r.feedNodes(ctx, driving)
+	})
+	group.Go(func() { r.noteLosses(driving) })
 	group.Go(func() { r.reportNeed(driving) })
 	group.Go(func() { r.sampleTrend(driving) })
 	group.Go(func() { r.reportSwept(driving) })
-	group.Go(func() {
-		err := ledger.replicate(logging, func(batch []byte) error {
-			return r.host.Commit(ctx, control.Command{Sweep: &control.Sweep{Job: r.job.ID, Rows: batch}})
-		})
-		if err != nil && ctx.Err() == nil {
-			r.host.Log.Warn("further runs are kept on this node only; they would be repeated under a new coordinator or after a suspension", "job", r.job.ID, "reason", err)
-		}
-	})
+	group.Go(func() { r.logRows(ctx, logging, ledger) })
 	err := r.drive.Run(driving)
 	if !errors.Is(err, context.Canceled) || driving.Err() == nil {
 		return err
@@ -56,6 +57,30 @@ func (r *sweepRun) compute(ctx context.Context, ledger *loggedLedger) error {
 		return &sweepStopped{job.Explanation()}
 	}
 	return errSuspending
+}
+
+// logRows copies rows to the Raft log and deletes the checkpoints of their runs, until logging is
+// done. It gives up at once when term is done.
+func (r *sweepRun) logRows(term, logging context.Context, ledger *loggedLedger) {
+	var deleting sync.WaitGroup
+	defer deleting.Wait()
+	discard := func(spent []placed) {
+		if len(spent) > 0 {
+			deleting.Go(func() { r.deleteCheckpoints(term, spent) })
+		}
+	}
+	commit := func(batch []byte) error {
+		return r.host.Commit(term, control.Command{Sweep: &control.Sweep{Job: r.job.ID, Rows: batch}})
+	}
+	err := ledger.replicate(logging, commit, discard)
+	if err == nil || term.Err() != nil {
+		return
+	}
+	r.host.Log.Warn("further runs are kept on this node only; they would be repeated under a new coordinator or after a suspension", "job", r.job.ID, "reason", err)
+	for wait.Sleep(logging, commitEvery) == nil { // The checkpoints of all further runs would fill the disks.
+		_, spent := ledger.take(true)
+		discard(spent)
+	}
 }
 
 func (r *sweepRun) writeResults(ctx context.Context) ([]byte, error) {

@@ -9,9 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
 
-	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/formats/dataset"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/server/internal/calls"
@@ -28,8 +26,6 @@ const (
 	// parallelTableCopies is how many tables the leader copies at once. It is well below the
 	// limit of calls.Quick.
 	parallelTableCopies = 8
-	// keptTablesCleanup is the interval at which the tables of ended jobs are removed.
-	keptTablesCleanup = 5 * time.Second
 )
 
 // deliveredRow is a row and the name of the node that has computed it.
@@ -40,28 +36,6 @@ type deliveredRow struct {
 
 func (h *Host) keptTables(job string) dataset.Store {
 	return dataset.Store(filepath.Join(h.Dir, TablesDir, job))
-}
-
-// RemoveKeptTables removes the tables of the jobs that will not run again, until the node stops.
-// What fails is tried again.
-func (w *Workers) RemoveKeptTables() {
-	for wait.Sleep(w.ctx, keptTablesCleanup) == nil {
-		entries, _ := os.ReadDir(filepath.Join(w.host.Dir, TablesDir))
-		state := w.host.State()
-		for _, e := range entries {
-			if willNotRun(e.Name(), state) {
-				_ = os.RemoveAll(string(w.host.keptTables(e.Name())))
-			}
-		}
-	}
-}
-
-// willNotRun reports whether the job with an ID has ended for good, or has been deleted.
-func willNotRun(id string, state *control.State) bool {
-	if job := state.Job(id); job != nil {
-		return job.Phase.Ended() && !job.Team.IsResumable()
-	}
-	return control.IsJobID(id) && control.JobNumber(id) <= state.NextJob
 }
 
 // askKept reads up to calls.MaxData bytes of a table that a node keeps.
