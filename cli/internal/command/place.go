@@ -7,7 +7,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -40,12 +39,20 @@ func (e *Env) jobOrPlaceCommand(cmd *cobra.Command, ofPlace placeFunc, ofJob cli
 }
 
 // isPlace reports whether an argument names a place. A bare name stays that of a job if it is only
-// the folder with the job's fetched results.
+// the folder with the job's fetched results, and so does a name with a slash that is no path here.
 func isPlace(cmd *cobra.Command, arg string) bool {
 	if cmd.Flags().Changed("cluster") {
 		return false
 	}
-	return strings.ContainsAny(arg, "/"+string(filepath.Separator)) || arg == "." || arg == ".." || holdsWork(arg)
+	if archive.IsURL(arg) || arg == "." || arg == ".." {
+		return true
+	}
+	parent, _ := filepath.Split(arg)
+	if parent == "" {
+		return holdsWork(arg)
+	}
+	_, err := os.Stat(parent)
+	return err == nil || filepath.IsAbs(arg)
 }
 
 // holdsWork reports whether a directory has work that status and results can read.

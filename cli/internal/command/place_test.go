@@ -5,7 +5,25 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/spf13/cobra"
 )
+
+func TestTheNameOfAJobIsNoPlace(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, dir := range []string{"job-1", "day/ledger", "out"} {
+		if err := os.MkdirAll(dir, 0o700); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for arg, want := range map[string]bool{
+		"job-1": false, "team/war game": false, "day": true, "./job-1": true, "out/misspelt": true, "s3://bucket/day": true,
+	} {
+		if isPlace(new(cobra.Command), arg) != want {
+			t.Errorf("%s is a place: expected %v", arg, want)
+		}
+	}
+}
 
 //simnode:race
 func TestStatusAndResultsReadTheOutputOfASweep(t *testing.T) {
