@@ -35,6 +35,8 @@ type AsRun struct {
 	From string
 	// Builds names the executables that have computed the results, if any have yet.
 	Builds []string
+	// Origins says what those of Builds that are not this program were built from, if that is known.
+	Origins []version.Origin
 
 	path     string
 	text     []byte
@@ -261,14 +263,9 @@ func (a *AsRun) render(inputs []asRunInput) ([]byte, error) {
 			w.WriteString(e.Block("", a.path))
 		}
 	}
-	fmt.Fprintf(w, "\n%s:\n  program: %s\n", asRunKey, yamltree.Quote(version.Program()))
+	fmt.Fprintf(w, "\n%s:\n  program: %s\n", asRunKey, yamltree.Quote(version.SharedProgram()))
 	fmt.Fprintf(w, "  model_version: %d\n", l.scenario.Model.Version)
-	if len(a.Builds) > 0 {
-		fmt.Fprintf(w, "  builds:  # the executables that computed the results, as version --build names them\n")
-	}
-	for _, build := range a.Builds {
-		fmt.Fprintf(w, "    - %q\n", build)
-	}
+	asrun.WritePrograms(w, a.Builds, a.Origins)
 	if a.From != "" {
 		fmt.Fprintf(w, "  from: %s  # pass this to sweep --from\n", yamltree.Quote(filepath.ToSlash(a.From)))
 	}

@@ -60,6 +60,8 @@ type Run struct {
 	ShowSync bool
 	// Note is a warning from the spot check of a resumed run, if any.
 	Note string
+	// Programs becomes Summary.Programs.
+	Programs []Origin
 	// OtherProgram becomes Summary.OtherProgram.
 	OtherProgram string
 	// Corrected becomes Summary.Corrected.
@@ -126,6 +128,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 	if r.IsJob {
 		s.ScenarioFile = r.Scenario.Path
 	}
+	s.Programs = r.Programs
 	s.OtherProgram = r.OtherProgram
 	s.Formats = r.Scenario.Formats
 	s.Corrected = r.Corrected

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/program/arithmetic"
 	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/usage"
@@ -13,9 +14,8 @@ func (r Row) build() spotcheck.Build { return spotcheck.Build{Hash: r.Build, Com
 
 // ofThisBuild returns the row, marked as computed by this executable.
 func (r Row) ofThisBuild() Row {
-	this := spotcheck.ThisBuild()
-	r.Build = this.Hash
-	r.Commit = this.Commit
+	r.Build = version.Build()
+	r.Commit = version.Commit()
 	return r
 }
 
@@ -29,18 +29,29 @@ func (r Row) addBuilds(list []spotcheck.Build) []spotcheck.Build {
 	return list
 }
 
-// sortedHashes lists builds in an order that does not depend on which build has computed which row.
-func sortedHashes(builds []Build) []string {
-	return slices.Sorted(slices.Values(spotcheck.Listed(builds)))
+// knownOrigins returns what the programs that have stored rows in the ledger say of themselves.
+func (d *Drive) knownOrigins() []version.Origin {
+	if l, ok := d.Ledger.(*fileLedger); ok && l.counted != nil {
+		return l.counted.Origins
+	}
+	return nil
+}
+
+// sortedHashes lists all builds of the programs to which some builds belong. So the list does not
+// depend on which build of a program has computed which row.
+func (d *Drive) sortedHashes(builds []Build) []string {
+	all, _ := version.Trace(spotcheck.Listed(builds), d.knownOrigins())
+	slices.Sort(all)
+	return all
 }
 
 // shownBuilds returns builds as the summary lists them. It is nil for a built-in model, whose results
 // are the same files whichever build computes them.
-func (s *Sweep) shownBuilds(builds []Build) []string {
-	if !s.isOwnModel() {
+func (d *Drive) shownBuilds(builds []Build) []string {
+	if !d.Sweep.isOwnModel() {
 		return nil
 	}
-	return sortedHashes(builds)
+	return d.sortedHashes(builds)
 }
 
 // sameResults reports whether two rows have the same results. was is a successful run, and now is

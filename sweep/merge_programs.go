@@ -25,6 +25,7 @@ func (p *Parts) chooseRows(ctx context.Context, markers []marker) (finishes func
 	}
 	turn, authors := turns.ChooseToMerge(held, turns.OfThisProgram(false, ""), p.sharesByBuild(markers))
 	p.counted = &counted{Turn: turn, authors: authors}
+	p.counted.noteOrigins(held)
 	for _, store := range p.stores {
 		store.keepOnly(p.counted)
 	}

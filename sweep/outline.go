@@ -132,7 +132,9 @@ func (p *outputStore) latestTurn(ctx context.Context, id string) (*counted, erro
 		return &counted{Turn: last, authors: last.Program}, nil
 	}
 	turn, authors := turns.ChooseToMerge(held, turns.Request{Program: last.Program}, shares)
-	return &counted{Turn: turn, authors: authors}, nil
+	c := &counted{Turn: turn, authors: authors}
+	c.noteOrigins(held)
+	return c, nil
 }
 
 // uploadCopies gives an object store the rows that a merge has taken from other stores. A directory

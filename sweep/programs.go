@@ -60,11 +60,28 @@ func (s *Sweep) chooseRows(ctx context.Context, store *outputStore, o Options) (
 		return nil, usage.Errorf("%s: %w", o.shownOut(), err)
 	}
 	c := &counted{Turn: choice.Turn, authors: choice.Turn.Program, choice: choice}
+	c.noteOrigins(held)
 	if store != nil {
 		c.adoptCheckpoints(store)
 		store.keepOnly(c)
 	}
 	return c, nil
+}
+
+// noteOrigins gives the turn the origin of this program, and those in held that the store would
+// otherwise lose: a merge copies the rows of other programs, but not their turns.
+func (c *counted) noteOrigins(held turns.Store) {
+	var known []version.Origin
+	builds := slices.Clone(c.Builds)
+	for _, t := range held.Turns {
+		known = append(known, t.Origins...)
+	}
+	for _, w := range held.Work {
+		if build := w.Authors[0]; !held.HasTurn(build) && !slices.Contains(builds, build) {
+			builds = append(builds, build)
+		}
+	}
+	_, c.Origins = version.Trace(builds, known)
 }
 
 // announce tells the user whose rows in a store the sweep adopts, and whose it leaves aside.

@@ -78,6 +78,8 @@ type Summary struct {
 	ShownUnits map[string]summary.ShownUnit `json:"shown_units,omitempty"`
 	// Builds names the executables that have computed the runs of a user's own model or part.
 	Builds []string `json:"builds,omitempty"`
+	// Programs says what these executables were built from, as far as they have stored that.
+	Programs []summary.Origin `json:"programs,omitempty"`
 	// OtherProgram is the first line if another build of a user's model has computed runs than the
 	// one that asked for them.
 	OtherProgram string `json:"other_program,omitempty"`

@@ -12,6 +12,7 @@ import (
 	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/base/stats"
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/formats/dataset"
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/scenario"
@@ -68,14 +69,15 @@ func (d *Drive) Write(ctx context.Context, dir string) (*Summary, error) {
 }
 
 // writeScenario writes the files from which the sweep can be repeated. builds are those that have
-// computed its results.
-func (s *Sweep) writeScenario(dir string, builds []string) error {
+// computed its results, and known has the origins of other programs among them.
+func (s *Sweep) writeScenario(dir string, builds []string, known ...version.Origin) error {
 	a, err := scenario.BundleAsRun(s.Spec.Bundle, s.Spec.options([]sim.Model{s.Template.Model}))
 	if err != nil {
 		return err
 	}
 	a.From = s.Spec.From
 	a.Builds = builds
+	a.Origins = known
 	_, err = a.Write(dir)
 	return err
 }
@@ -97,10 +99,11 @@ func (d *Drive) write(ctx context.Context, dir string) (_ *Summary, err error) {
 	if err := w.writeTables(ctx, dir); err != nil {
 		return nil, err
 	}
-	if err := d.Sweep.writeScenario(dir, sortedHashes(w.warned.builds)); err != nil {
+	if err := d.Sweep.writeScenario(dir, d.sortedHashes(w.warned.builds), d.knownOrigins()...); err != nil {
 		return nil, err
 	}
-	w.summary.Builds = d.Sweep.shownBuilds(w.warned.builds)
+	w.summary.Builds = d.shownBuilds(w.warned.builds)
+	_, w.summary.Programs = version.Trace(w.summary.Builds, d.knownOrigins())
 	w.summary.declared = d.Sweep.titleSet(d.own, w.units)
 	w.summary.Titles = w.summary.declared.Apply(w.summary.Outputs)
 	w.summary.AddWarnings(w.warnings(ctx)...)
@@ -286,7 +289,7 @@ func (w *writer) writePoint(ctx context.Context, index int) error {
 	p.N = d.n
 	p.Failed = d.failed
 	p.Warned = d.warned
-	p.Builds = s.shownBuilds(d.builds)
+	p.Builds = w.shownBuilds(d.builds)
 	p.Warnings = w.warned.endPoint(s.Template.AcceptWarnings)
 	p.Params = w.summary.paramsOf(p.Values)
 	p.Outputs = map[string]*Output{}

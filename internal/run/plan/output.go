@@ -7,13 +7,16 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/internal/formats/written"
 	"github.com/simnode/simnode/internal/host"
+	"github.com/simnode/simnode/internal/program/arithmetic"
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/record/agentwriter"
 	"github.com/simnode/simnode/internal/results/titles"
 	"github.com/simnode/simnode/internal/saved"
+	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -116,6 +119,7 @@ func (p *Plan) scenarioAsRun() (asRun *scenario.AsRun, err error) {
 	}
 	asRun.Level = p.Spec.Record
 	asRun.Builds = p.listedBuilds()
+	asRun.Origins = spotcheck.Origins(p.Builds)
 	return asRun, nil
 }
 
@@ -133,6 +137,9 @@ func (p *Plan) Summarize(r summary.Run) (*summary.Summary, error) {
 	r.Scenario = p.Scenario
 	r.Name = p.Name
 	r.Level = p.Level
+	if !arithmetic.IsBuiltIn(p.Model) {
+		_, r.Programs = version.Trace(p.listedBuilds(), spotcheck.Origins(p.Builds))
+	}
 	r.ShowBalance = p.Spec.Balance != ""
 	if r.ShowSync = p.Spec.Sync != ""; r.ShowSync && r.Outcome.Speculation.Rounds == 0 {
 		onNodes := slices.ContainsFunc(r.Outcome.Spent, func(s node.Spent) bool { return s.Node != "" })
