@@ -59,7 +59,7 @@ env:
 TAG = localhost/simnode:dev
 ARCH = amd64,arm64
 image: build
-	GOFLAGS="$$(go env GOFLAGS) -trimpath '-ldflags=-s -w -X github.com/simnode/simnode/internal/base/version.release=$(VERSION)'" \
+	GOFLAGS="$$(go env GOFLAGS) -buildvcs=auto '-ldflags=-s -w$(if $(VERSION), -X github.com/simnode/simnode/internal/base/version.release=$(VERSION))'" \
 		./simnode k8s image ./cmd/simnode --arch $(ARCH) --tag $(TAG)
 
 # Archives and wheels for all platforms, and the source, in dist/. For some: make release TARGETS="linux/amd64 source"

@@ -23,6 +23,8 @@ func TestK8sImageCompilesForBothArchitectures(t *testing.T) {
 	// The settings of the user's own machine must not reach the image.
 	t.Setenv("GOOS", "darwin")
 	t.Setenv("GOAMD64", "v3")
+	// With another -trimpath than that of the tests, Go would compile its runtime again.
+	t.Setenv("GOFLAGS", "-trimpath=false "+os.Getenv("GOFLAGS"))
 	for sum, fused := range map[string]bool{"x*x + x": true, "float64(x*x) + x": false} {
 		t.Chdir(tinyModule(t, "package main\nvar x = 0.1\nfunc main() { x = "+sum+" }\n"))
 		r := simnode(t.Context(), "k8s", "image", ".", "--tag", "example.com/m:v1", "--out", "a b.tar")

@@ -138,8 +138,7 @@ func (e *env) compile(ctx context.Context, c compiler, name string) (string, []b
 		line += ", which can take minutes the first time"
 	}
 	e.Notify(line)
-	// Neither the directory nor the state of its repository may change the hash.
-	executable, err := c.build(ctx, file, "-trimpath", "-buildvcs=false")
+	executable, err := c.build(ctx, file)
 	return file, executable, err
 }
 

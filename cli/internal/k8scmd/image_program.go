@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -137,16 +138,25 @@ func (c compiler) checkPackage(ctx context.Context) (importPath string, needs []
 	return words[1], words[2:], nil
 }
 
+// buildFlagsFor returns the flags of the manual's go build, so that both give one executable. With
+// them, neither the directory nor the state of its repository changes the hash. A flag that the
+// user's GOFLAGS has is left to that variable.
+func buildFlagsFor(usersFlags string) []string {
+	return slices.DeleteFunc([]string{"-trimpath", "-buildvcs=false", "-ldflags=-s"}, func(flag string) bool {
+		name, _, _ := strings.Cut(flag, "=")
+		return regexp.MustCompile(`(^|\s)['"]?-?` + name + `\b`).MatchString(usersFlags)
+	})
+}
+
 // build compiles the package to file, and returns the file's content.
-func (c compiler) build(ctx context.Context, file string, flags ...string) ([]byte, error) {
+func (c compiler) build(ctx context.Context, file string) ([]byte, error) {
 	usersFlags, err := c.run(ctx, "env", "GOFLAGS")
 	if err != nil {
 		return nil, err
 	}
-	args := append([]string{"build", "-buildmode=exe", "-o", file}, flags...)
-	if !strings.Contains(usersFlags, "-ldflags") { // a second -ldflags would replace the user's
-		args = append(args, "-ldflags=-s")
-	}
+	// Another mode from GOFLAGS could need a dynamic linker. The mode exe gives the same code as the
+	// default, but another hash.
+	args := append([]string{"build", "-buildmode=default", "-o", file}, buildFlagsFor(usersFlags)...)
 	if _, err := c.run(ctx, args...); err != nil {
 		return nil, err
 	}

@@ -64,6 +64,8 @@ func requireCheckout(t *testing.T, dir string) {
 func shell(t *testing.T, dir, command string) string {
 	t.Helper()
 	var stderr strings.Builder
+	// Other settings than those of the tests would make Go compile all libraries again.
+	command = strings.Replace(command, "CGO_ENABLED=0 go build -trimpath", "go build", 1)
 	cmd := exec.CommandContext(t.Context(), "sh", "-c", "exec "+command)
 	cmd.Dir, cmd.Stderr = dir, &stderr
 	// Linking is faster without symbols, and no package has to be compiled again for that.
