@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -78,8 +79,8 @@ const (
 
 // Follow waits until a job is Done, Failed or Stopped, and returns its last status, as completed by
 // Inspect. A job is Done once its results are stored, even if the Job cannot complete or is Gone.
-// Meanwhile Follow reports changes of the pods through Notify and, if progress is set, forwards the
-// progress lines of one pod.
+// Meanwhile Follow reports changes of the pods through Notify and, if progress is set, how far the
+// job has come.
 func (c *Client) Follow(ctx context.Context, name string, progress bool) (*Job, error) {
 	return c.FollowOrder(ctx, nil, name, progress)
 }
@@ -97,6 +98,7 @@ func (c *Client) FollowOrder(ctx context.Context, order *study.Order, name strin
 	f := &follower{Client: c, job: j, unit: j.Unit(), notified: newOnce(c.notify), live: make(chan Pod), ended: map[int]Pod{}}
 	f.releases = map[string]int{}
 	f.ordered = order != nil
+	f.latest.Store(new(*j))
 	var streams sync.WaitGroup
 	defer streams.Wait()
 	ctx, cancel := context.WithCancel(ctx)
@@ -104,7 +106,10 @@ func (c *Client) FollowOrder(ctx context.Context, order *study.Order, name strin
 	selector := podsOf(j.object)
 	streams.Go(func() { c.watchPods(ctx, selector, f.report) })
 	if progress {
-		streams.Go(func() { c.showProgress(ctx, f.live, f.unit) })
+		streams.Go(func() { f.showLogs(ctx) })
+	}
+	if progress && j.Shape == "sweep" {
+		streams.Go(func() { f.showSweep(ctx) })
 	}
 	if err := c.await(ctx, func() (bool, error) { return f.look(ctx) }); err != nil {
 		return nil, err
@@ -131,6 +136,11 @@ type follower struct {
 	ordered bool
 	// misconfigured is since when no pod can start for lack of its image or a Secret, or zero.
 	misconfigured time.Time
+
+	// latest is a copy of job, for other goroutines.
+	latest atomic.Pointer[Job]
+	// isLedgerUnread is set while the progress of the whole sweep cannot be read.
+	isLedgerUnread atomic.Bool
 
 	mu sync.Mutex
 	// ended holds, by exit code, the first pod that was seen to end with it, preferring a diagnosis.
@@ -162,6 +172,7 @@ func (f *follower) look(ctx context.Context) (done bool, err error) {
 		return false, err
 	}
 	f.job = j
+	f.latest.Store(new(*j))
 	for _, p := range j.Pods {
 		f.report(p)
 	}
@@ -283,25 +294,27 @@ func (c *Client) watchPods(ctx context.Context, selector string, changed func(Po
 	}
 }
 
-// showProgress forwards the progress lines of one live pod after another. It ignores a log that
-// cannot be read, which is no reason to stop following the job.
-func (c *Client) showProgress(ctx context.Context, live <-chan Pod, unit string) {
+// showLogs forwards the progress lines of one live pod after another. Those of a part serve only
+// while the ledger cannot be read. A log that cannot be read is no reason to stop following the job.
+func (f *follower) showLogs(ctx context.Context) {
 	for {
 		var p Pod
 		select {
 		case <-ctx.Done():
 			return
-		case p = <-live:
+		case p = <-f.live:
 		}
-		stream, err := c.request("GET", pods(), p.Name, "log").Param("container", containerName).Param("follow", "true").Param("tailLines", "1").Stream(ctx)
+		stream, err := f.request("GET", pods(), p.Name, "log").Param("container", containerName).Param("follow", "true").Param("tailLines", "1").Stream(ctx)
 		if err != nil {
 			continue
 		}
 		for lines := bufio.NewReader(stream); err == nil; {
 			var line string
 			line, err = lines.ReadString('\n')
-			if line = strings.TrimSuffix(line, "\n"); isProgress(line) || isAboutStoring(line) {
-				c.notify(wordFullStore(progressOf(unit, p, line)))
+			line = strings.TrimSuffix(line, "\n")
+			isWanted := f.unit == "rank" || f.isLedgerUnread.Load()
+			if (isWanted && isProgress(line)) || isAboutStoring(line) {
+				f.notify(wordFullStore(progressOf(f.unit, p, line)))
 			}
 		}
 		stream.Close()

@@ -59,6 +59,10 @@ type place struct {
 	avoid []string
 	// makeRoom, unless nil, is called while a full quota refuses a transfer pod.
 	makeRoom func() error
+	// cannotWait gives up a transfer pod that lacks room, its image or a Secret.
+	cannotWait bool
+	// setsUpModel lets a transfer pod use as much memory as a pod of the job.
+	setsUpModel bool
 }
 
 // where returns the place's path or URL, as pods name it.

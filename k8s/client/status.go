@@ -3,6 +3,7 @@ package client
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"regexp"
 	"slices"
@@ -63,9 +64,11 @@ type Job struct {
 	// Succeeded is the number of them that are done.
 	Succeeded int       `json:"succeeded"`
 	Created   time.Time `json:"created,omitzero"`
-	// Progress is the last progress line of a running job, as in "42 %  10h of 1d". That of a sweep
-	// is about one part. Only Inspect sets it.
+	// Progress is the last progress line of a running job, as in "42 %  10h of 1d". Inspect takes it
+	// from the log of one pod, and ReadSweep replaces it with the line of the whole sweep.
 	Progress string `json:"progress,omitempty"`
+	// Sweep is the JSON of a sweep.Status. Only ReadSweep sets it.
+	Sweep json.RawMessage `json:"sweep,omitempty"`
 	// Results is the location of the results, as pods see it.
 	Results string `json:"results"`
 	// ExitCode is the exit code of the pod that failed the job, or 1 if no pod did. It is 0 unless
@@ -90,6 +93,8 @@ type Job struct {
 	placeNamed bool
 	// isStoreRead is set once the store has been asked, even in vain.
 	isStoreRead bool
+	// isLogSilent is set if the first running pod has not sent its log in time.
+	isLogSilent bool
 	// complete is set once the Job is. Its results may be stored before that.
 	complete bool
 }

@@ -35,7 +35,7 @@ var progressPattern = regexp.MustCompile(`^(\d+ %  |[\d,]+ runs, |(job-\d+|the r
 
 // progressOf returns a progress line of a pod as a line about its job, whose pods are units.
 func progressOf(unit string, p Pod, line string) string {
-	if unit == "part" { // a part knows only its own share
+	if unit == "part" { // a part counts only its own runs
 		return fmt.Sprintf("part %d: %s", p.Rank, line)
 	}
 	return line
@@ -52,6 +52,7 @@ func (c *Client) readProgress(ctx context.Context, j *Job) {
 	defer cancel()
 	request := c.request("GET", pods(), p.Name, "log").Param("container", containerName)
 	log, _ := request.Param("sinceSeconds", troubleSeconds).DoRaw(ctx)
+	j.isLogSilent = ctx.Err() != nil
 	last := ""
 	for line := range strings.SplitSeq(string(log), "\n") {
 		if isAboutStoring(line) {

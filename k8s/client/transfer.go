@@ -36,26 +36,50 @@ func (c *Client) Fetch(ctx context.Context, j *Job, dir string) ([]byte, error) 
 
 // FetchAfter is Fetch after a visit, whose error leaves the files in dir as they are.
 func (c *Client) FetchAfter(ctx context.Context, visit study.Visit, j *Job, dir string) ([]byte, error) {
+	got, err := c.fetch(ctx, j, dir, func(arriving string) ([]string, error) {
+		return c.receiveResults(ctx, visit, j, dir, arriving)
+	})
+	// The summary of a run that has recorded nothing is no loss, since the caller prints it.
+	if err == nil && got.dir != dir && got.files > 1 {
+		return nil, usage.Errorf("%s keeps its earlier results, since those of job %s are not complete: "+
+			"take these from %s, or %w", dir, j.Name, got.dir, diagnosis.OtherOut())
+	}
+	return got.summary, err
+}
+
+// fetched describes results that have arrived.
+type fetched struct {
+	// summary is the content of summary.json.
+	summary []byte
+	// dir has the results; see written.Deliver.
+	dir   string
+	files int
+}
+
+// fetch delivers to an output directory the results that receive writes to an empty one, and names.
+func (c *Client) fetch(
+	ctx context.Context, j *Job, dir string, receive func(arriving string) ([]string, error),
+) (none fetched, _ error) {
 	lock, err := c.lockOutput(ctx, dir)
 	if err != nil {
-		return nil, err
+		return none, err
 	}
 	defer lock.Close()
 	if err := saved.CheckClaim(dir, saved.Claimant{}); err != nil {
-		return nil, err
+		return none, err
 	}
 	if err := saved.ClaimOutput(dir, ""); err != nil {
-		return nil, err
+		return none, err
 	}
 	arriving, err := written.Scratch(dir)
 	if err != nil {
-		return nil, err
+		return none, err
 	}
 	defer os.RemoveAll(arriving)
 
-	names, err := c.receiveResults(ctx, visit, j, dir, arriving)
+	names, err := receive(arriving)
 	if err != nil {
-		return nil, fmt.Errorf("fetching the results of job %s: %w", j.Name, err)
+		return none, fmt.Errorf("fetching the results of job %s: %w", j.Name, err)
 	}
 
 	file := filepath.Join(arriving, summary.File)
@@ -66,15 +90,10 @@ func (c *Client) FetchAfter(ctx context.Context, visit study.Visit, j *Job, dir 
 		}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s of job %s: %w", summary.File, j.Name, err)
+		return none, fmt.Errorf("%s of job %s: %w", summary.File, j.Name, err)
 	}
 	place, err := written.Deliver(arriving, dir)
-	// The summary of a run that has recorded nothing is no loss, since the caller prints it.
-	if err == nil && place != dir && len(names) > 1 {
-		return nil, usage.Errorf("%s keeps its earlier results, since those of job %s are not complete: "+
-			"take these from %s, or %w", dir, j.Name, place, diagnosis.OtherOut())
-	}
-	return text, err
+	return fetched{summary: text, dir: place, files: len(names)}, err
 }
 
 // receiveResults writes the results of a job to the empty directory arriving, and returns their

@@ -42,6 +42,8 @@ const (
 type transfer struct {
 	client *Client
 	pod    *corev1.Pod
+	// launcher, unless nil, precedes each command, so that a program from the store runs it.
+	launcher []string
 }
 
 // run runs "simnode k8s store ARGS" in the pod. stdin may be nil.
@@ -50,7 +52,8 @@ func (t transfer) run(ctx context.Context, stdin io.Reader, stdout io.Writer, ar
 	if len(program) == 0 {
 		program = []string{"/simnode"}
 	}
-	return t.client.exec(ctx, t.pod.Name, slices.Concat(program, []string{"k8s", "store"}, args), stdin, stdout)
+	command := slices.Concat(program, t.launcher, []string{"k8s", "store"}, args)
+	return t.client.exec(ctx, t.pod.Name, command, stdin, stdout)
 }
 
 // ask is like run for a command that prints JSON.
@@ -94,16 +97,19 @@ func (c *Client) withTransferPod(ctx context.Context, p place, use func(transfer
 		}
 		err = c.awaitQuota(ctx, "a pod to access "+storeName(p), func() error {
 			err := c.createTransferPod(ctx, pod.DeepCopy(), p)
-			if fullQuota(err) != "" && p.makeRoom != nil {
+			switch full := fullQuota(err); {
+			case full != "" && p.cannotWait:
+				return fmt.Errorf("namespace %s has no room for another pod: %s", c.Namespace, full)
+			case full != "" && p.makeRoom != nil:
 				return cmp.Or(p.makeRoom(), err)
 			}
 			return err
 		})
 		if err == nil {
-			err = c.awaitTransferPod(ctx, pod.Name, patience)
+			err = c.awaitTransferPod(ctx, pod.Name, patience, p.cannotWait)
 		}
 		if err == nil {
-			err = use(transfer{c, pod})
+			err = use(transfer{client: c, pod: pod})
 		}
 		// An interrupted request may still have created the pod. It keeps its grace period even on
 		// a lost node, since a kubelet that is only slow can crash if a pod vanishes as it starts.
@@ -142,8 +148,12 @@ func (c *Client) createTransferPod(ctx context.Context, pod *corev1.Pod, p place
 		Requests: corev1.ResourceList{corev1.ResourceCPU: quantity.MustParse("100m"), corev1.ResourceMemory: quantity.MustParse("128Mi")},
 		Limits:   corev1.ResourceList{corev1.ResourceCPU: quantity.MustParse("1"), corev1.ResourceMemory: quantity.MustParse("512Mi")},
 	}
+	choices := []corev1.ResourceRequirements{small, container.Resources, {}}
+	if p.setsUpModel {
+		choices = slices.Insert(choices, 0, withMemoryLimitOf(container.Resources, small))
+	}
 	var first error
-	for _, container.Resources = range []corev1.ResourceRequirements{small, container.Resources, {}} {
+	for _, container.Resources = range choices {
 		err := c.do(ctx, c.request("POST", pods()), pod, nil)
 		if !apierrors.IsForbidden(err) && !apierrors.IsInvalid(err) {
 			return err
@@ -155,8 +165,20 @@ func (c *Client) createTransferPod(ctx context.Context, pod *corev1.Pod, p place
 	return fmt.Errorf("starting a pod to access %s: %w", storeName(p), first)
 }
 
+// withMemoryLimitOf returns small with the memory limit of a job's pods, if that is higher or absent.
+func withMemoryLimitOf(job, small corev1.ResourceRequirements) corev1.ResourceRequirements {
+	roomy := *small.DeepCopy()
+	switch limit, isLimited := job.Limits[corev1.ResourceMemory]; {
+	case !isLimited:
+		delete(roomy.Limits, corev1.ResourceMemory)
+	case limit.Cmp(*small.Limits.Memory()) > 0:
+		roomy.Limits[corev1.ResourceMemory] = limit
+	}
+	return roomy
+}
+
 // awaitTransferPod waits until a pod runs, and says why it waits.
-func (c *Client) awaitTransferPod(ctx context.Context, name string, patience time.Duration) error {
+func (c *Client) awaitTransferPod(ctx context.Context, name string, patience time.Duration, cannotWait bool) error {
 	notified := newOnce(c.notify)
 	unbound := time.Now()
 	fine := time.Now()
@@ -181,6 +203,8 @@ func (c *Client) awaitTransferPod(ctx context.Context, name string, patience tim
 				p.Name, p.State, cmp.Or(p.Why(), "no reason given"))
 		case now.Status.StartTime == nil && time.Since(unbound) > patience:
 			return false, &unacceptedError{p.Node}
+		case cannotWait && (p.Reason == corev1.PodReasonUnschedulable || hopeless.MatchString(p.Reason)):
+			return false, fmt.Errorf("pod %s cannot start (%s)", p.Name, p.Why())
 		case time.Since(fine) > setupPolls*c.poll:
 			return false, usage.Errorf("pod %s cannot start (%s): check the image and the Secret of the store, "+
 				"which k8s run and k8s results take as --image and --store-secret", p.Name, p.Why())

@@ -55,7 +55,7 @@ func whyLacking(flag, verb string) string {
 	case "nodes":
 		return "the processes of a run are pods: use --ranks"
 	case "part", "merge":
-		return "each pod runs a part, and the last one merges: set their number with --parts"
+		return "each pod runs a part, and one of them merges: set their number with --parts"
 	case "fork-id", "fork-store", "fork-rules", "fork-note":
 		return "it gives that flag to the pods itself: use --from"
 	case "health":

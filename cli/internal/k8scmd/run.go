@@ -81,9 +81,10 @@ func (e *env) k8sRunCommand() *cobra.Command {
 
 Ctrl-C leaves the job running, and k8s results --wait follows it again. The same command continues it after k8s stop.
 
-The name stands for a study, which outlasts its Job. With another image, other resources, ranks, parts or replications,
-with a later end of a run, or after a failure, the command replaces the Job and continues the study. Another scenario,
-seed or --set is refused, unless a sweep has ended or stopped: a new sweep then starts. --fresh starts over.
+The name stands for a study, which outlasts its Job. With another image, other resources, ranks or replications,
+with a later end of a run, or after a failure, the command replaces the Job and continues the study. More --parts or
+another --parallelism need no new Job. Another scenario, seed or --set is refused, unless a sweep has ended or stopped:
+a new sweep then starts. --fresh starts over.
 
 After an edit of your own Go model, the command computes anew and keeps the stored work aside; --resume uses that work.
 A study that is still running with another program is left alone, and so is another user's without --take-over.
@@ -180,6 +181,8 @@ created with k8s render or Helm. If it failed, the exit code is that of its run.
 stopped, the command fetches the results of the last job that finished at the same path, and still fails. After
 simnode stop, it fetches the results so far and exits with 130. With --wait, it first follows the job until it ends.
 
+A sweep that is not done gives the partial results of its stored runs, and is not disturbed. The command still fails.
+
 ` + k8sGoneHelp + k8sCodes,
 		Args: oneRelease,
 	}
@@ -210,12 +213,8 @@ simnode stop, it fetches the results so far and exits with 130. With --wait, it 
 				e.Notify(m)
 			}
 		}
-		lack := e.lackOfResults(kube, j)
-		if lack != nil && (j.State == client.Failed || j.State == client.Stopped) {
-			return e.fetchEarlierResults(ctx, c, j, out, format.Text, design, lack)
-		}
-		if lack != nil {
-			return lack
+		if lack := e.lackOfResults(kube, j); lack != nil {
+			return errors.Join(e.fetchInsteadOfResults(ctx, c, j, resultsDir(out, j), format.Text, design), lack)
 		}
 		if err := e.k8sResults(ctx, c, nil, j, out, format.Text); err != nil {
 			return err
@@ -232,38 +231,63 @@ func (e *env) lackOfResults(kube *kubeFlags, j *client.Job) error {
 	case j.State == client.Failed:
 		return failureOf(j)
 	case j.Gone:
-		return fmt.Errorf("the work of job %s is %s and has no results yet; k8s run with the same store and path continues it", j.Name, j.State)
+		return fmt.Errorf("the work of job %s is %s and has no final results yet; k8s run with the same store and path continues it", j.Name, j.State)
 	case j.State == client.Stopped:
-		return fmt.Errorf("job %s is stopped and has no results yet; the k8s run command that started it continues it", j.Name)
+		return fmt.Errorf("job %s is stopped and has no final results yet; the k8s run command that started it continues it", j.Name)
 	}
-	return fmt.Errorf("job %s is %s and has no results yet; add --wait, or see %s", j.Name, j.State, e.k8sHint(kube, "status", j.Name))
+	return fmt.Errorf("job %s is %s and has no final results yet; add --wait, or see %s", j.Name, j.State, e.k8sHint(kube, "status", j.Name))
+}
+
+// fetchInsteadOfResults fetches what there is of a job that has no results: those of an earlier job,
+// and the partial ones of a sweep. It prints only the first summary. The command must fail all the
+// same, so that no script takes these files for the job's results.
+func (e *env) fetchInsteadOfResults(
+	ctx context.Context, c *client.Client, j *client.Job, dir, format string, design *command.SweepFlags,
+) error {
+	if j.State == client.Failed {
+		defer e.hintRestart(nil, j)
+	}
+	// A helper pod could not restore a run that needs the memory of several ranks.
+	if j.Shape == "run" && (j.State == client.Running || j.State == client.Stopped) {
+		e.Notify("for the results so far, fetch the latest checkpoint with k8s checkpoint, " +
+			"and pass its directory to simnode results")
+	}
+	hasEarlier, err := e.fetchEarlierResults(ctx, c, j, dir, format, design)
+	if err != nil {
+		return err
+	}
+	text, dir, err := c.FetchSoFar(ctx, j, dir)
+	if err != nil || text == nil {
+		return err
+	}
+	e.Notify(fmt.Sprintf("%s has the partial results of job %s", dir, j.Name))
+	if hasEarlier {
+		return nil
+	}
+	return cmp.Or(e.printFetchedSweep(text, dir, format, nil), design.WriteRunsCSV(dir))
 }
 
 // fetchEarlierResults fetches the results that an earlier job has left at the place of a failed or
-// stopped job, if there are any. It returns lack, which says why the job has none of its own, so
-// that no script takes the earlier results for the job's.
+// stopped job, and reports whether there are any.
 func (e *env) fetchEarlierResults(
-	ctx context.Context, c *client.Client, j *client.Job, out, format string, design *command.SweepFlags, lack error,
-) error {
+	ctx context.Context, c *client.Client, j *client.Job, dir, format string, design *command.SweepFlags,
+) (found bool, err error) {
+	if j.State != client.Failed && j.State != client.Stopped {
+		return false, nil
+	}
 	c.ReadStore(ctx, j)
-	if j.Stored != nil && (j.Stored.HasResults || j.Stored.State == client.Done) {
-		earlier := *j
-		earlier.Shape = j.Stored.Shape
-		dir := resultsDir(out, j)
-		e.Notify(fmt.Sprintf("job %s has no results of its own: fetching those of the last job that "+
-			"finished at its path to %s", j.Name, dir))
-		err := e.fetchK8sResults(ctx, c, &earlier, dir, format)
-		if err == nil && earlier.Shape == "sweep" {
-			err = design.WriteRunsCSV(dir)
-		}
-		if err != nil {
-			return errors.Join(err, lack)
-		}
+	if j.Stored == nil || (!j.Stored.HasResults && j.Stored.State != client.Done) {
+		return false, nil
 	}
-	if j.State == client.Failed {
-		e.hintRestart(nil, j)
+	earlier := *j
+	earlier.Shape = j.Stored.Shape
+	e.Notify(fmt.Sprintf("job %s has no results of its own: fetching those of the last job that "+
+		"finished at its path to %s", j.Name, dir))
+	err = e.fetchK8sResults(ctx, c, &earlier, dir, format)
+	if err == nil && earlier.Shape == "sweep" {
+		err = design.WriteRunsCSV(dir)
 	}
-	return lack
+	return true, err
 }
 
 // resultsDir returns --out or its default.
@@ -319,12 +343,18 @@ func (e *env) fetchK8sResults(ctx context.Context, c *client.Client, j *client.J
 		err = e.ToPrint(s, format).Print(e.Stdout, e.SummaryFormat(format))
 		return cmp.Or(err, e.CheckStrict(s.Warnings))
 	}
+	return e.printFetchedSweep(text, dir, format, author)
+}
+
+// printFetchedSweep prints the summary of a sweep whose results are in dir. author may be nil.
+func (e *env) printFetchedSweep(text []byte, dir, format string, author *study.Program) error {
 	var s sweep.Summary
 	if err := json.Unmarshal(text, &s); err != nil {
 		return fmt.Errorf("%s is not the summary of a sweep: %w", filepath.Join(dir, summary.File), err)
 	}
 	s.AddWarnings(e.authorWarnings(s.Model, author)...)
-	if err = e.PrintSweep(&s, format); err == nil && format != "json" {
+	err := e.PrintSweep(&s, format)
+	if err == nil && format != "json" {
 		err = cmp.Or(e.Printf("\n%s has %s\n", dir, strings.Join(s.Files(), ", ")), e.NameReport(dir))
 	}
 	return cmp.Or(err, e.CheckStrict(s.Warnings))

@@ -4,6 +4,7 @@ package k8scmd
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -15,6 +16,7 @@ import (
 	"github.com/simnode/simnode/cli/internal/command"
 	"github.com/simnode/simnode/k8s/client"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/sweep"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -61,7 +63,8 @@ func (e *env) k8sStatusCommand() *cobra.Command {
 		Use:   "status [NAME] [flags]",
 		Short: "List the jobs on Kubernetes, or show one with its pods",
 		Long: `Lists the runs and sweeps in a namespace. With NAME, shows how far that job has come, what it is waiting for, and its
-pods with their exit codes and termination messages.
+pods with their exit codes and termination messages. For a sweep that is not done, it adds what simnode status shows:
+the runs of all parts, the time left and the estimates so far.
 
 ` + k8sGoneHelp + k8sCodes,
 		Args: command.AtMostOneName,
@@ -81,10 +84,19 @@ pods with their exit codes and termination messages.
 		if j.State == client.Stopped && j.Shape == "run" { // it has no pod to tell how far it has come
 			c.ReadStore(ctx, j)
 		}
+		c.ReadSweep(ctx, j)
 		if format.Text == "json" {
 			return e.PrintJSON(j)
 		}
-		return e.showK8sJob(j)
+		if err := e.showK8sJob(j); err != nil || j.Sweep == nil {
+			return err
+		}
+		var whole sweep.Status
+		if err := json.Unmarshal(j.Sweep, &whole); err != nil {
+			return fmt.Errorf("the status of the sweep cannot be read: %w", err)
+		}
+		fmt.Fprintln(e.Stdout)
+		return whole.Print(e.Stdout)
 	})
 }
 
@@ -112,7 +124,7 @@ func (e *env) showK8sJob(j *client.Job) error {
 	} else {
 		facts = append(facts, []string{j.Unit() + "s", fmt.Sprintf("%d, %d active, %d done", j.Ranks, j.Active, j.Succeeded)}, []string{"created", command.Stamp(j.Created)})
 	}
-	if j.Progress != "" {
+	if j.Progress != "" && j.Sweep == nil {
 		facts = append(facts, []string{"progress", j.Progress})
 	}
 	if j.Stored != nil && j.Stored.CheckpointAt != "" {

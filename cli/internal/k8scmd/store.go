@@ -91,7 +91,7 @@ func (e *env) k8sCheckpointCommand() *cobra.Command {
 		Use:   "checkpoint NAME [flags]",
 		Short: "Fetch a checkpoint of a run on Kubernetes, to fork or resume it",
 		Long: `Fetches one checkpoint of a run from its store, with the scenario and its tables. The run may still be going on.
-The new directory is an archive for sweep --from, submit --fork and resume.
+The new directory is an archive for sweep --from, submit --fork, resume and results.
 
 ` + k8sGoneHelp + k8sCodes,
 		Args: oneRelease,
@@ -302,6 +302,7 @@ func (e *env) k8sStoreCommand() *cobra.Command {
 		return answer(readPacked(ctx, where))
 	})
 	cmd.AddCommand(e.programQuestions()...)
+	cmd.AddCommand(e.sweepQuestions()...)
 	cmd.AddCommand(e.storePruneCommand())
 	add("list", "Describe the places below WHERE in JSON", func(ctx context.Context, where string) error {
 		return answer(client.SurveyStore(ctx, where))
