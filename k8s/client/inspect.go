@@ -122,10 +122,10 @@ func nothingAt(p place) error {
 func (j *Job) unexplained() bool { return j.State == Failed && (j.Reason == "" || j.Succeeded > 0) }
 
 // stalled reports whether a job may have stored its results, but cannot complete: no pod is known
-// to be working, and either one is lost or the last ones wait.
+// to be working, and either one is lost or the others wait. The first parts of a sweep may have done
+// all its work.
 func (j *Job) stalled() bool {
-	last := j.Succeeded > 0 && j.Succeeded+j.Active >= j.Ranks
-	return j.State == Waiting && (last || len(j.lostNodes()) > 0)
+	return j.State == Waiting && (j.Succeeded > 0 || len(j.lostNodes()) > 0)
 }
 
 // consult asks the store in order to correct the state of a job, and to find the reason for its

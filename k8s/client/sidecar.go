@@ -99,13 +99,7 @@ func (j *Job) isBlockedBy(p Pod) bool {
 }
 
 // releaseHeldPods deletes the held pods that block a job. The others stay, with their logs.
-// It also ends a sweep in which a part has really failed too often, which its Job cannot tell.
 func (f *follower) releaseHeldPods(ctx context.Context, j *Job) error {
-	going := j.State == Waiting || j.State == Running
-	if going && j.givenUp() != nil && count(j.object.Spec.MaxFailedIndexes) > 0 {
-		// After an error the other parts finish, and the job fails then.
-		_ = f.patchJob(ctx, j.Name, map[string]any{"maxFailedIndexes": 0})
-	}
 	for _, p := range j.Pods {
 		if p.heldBy == "" || p.deleted {
 			continue

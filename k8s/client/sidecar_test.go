@@ -82,18 +82,22 @@ func TestPartIsDoneAlthoughItsSidecarFailedItsPod(t *testing.T) {
 	}
 }
 
-func TestFollowEndsASweepWhosePartFailedTooOften(t *testing.T) {
+func TestSweepGoesOnWithoutAPartThatFailedTooOften(t *testing.T) {
 	s := newServer(t)
 	s.start(Created, "shape=sweep", "sweep.parts=2")
 	s.setPod(pod("a", 1, "n1", endedBy("", "", object{"exitCode": 137, "reason": "OOMKilled"})))
 	s.set("jobs/town", "status.failedIndexes", "1")
 	wait := s.follow(t.Context())
 	s.awaitLine("part 1 failed too often, most recently with exit code 137: OOMKilled")
+	writeFiles(t, s.store+"/town", union(fileSet{summaryKey: sweepSummary},
+		by("a", attempt(1, "uid", "part-0", 0, "")), by("a", attempt(2, "uid", "part-1", killed, ""))))
+	s.set("jobs/town", "status.succeeded", 1)
 	s.end("Failed", "too many")
-	_, err := wait()
-	must(t, err)
+	if j, err := wait(); err != nil || j.State != Done {
+		t.Errorf("got %+v, %v", j, err)
+	}
 	job, err := s.job(t.Context(), "town")
-	if err != nil || count(job.Spec.MaxFailedIndexes) != 0 {
-		t.Errorf("the Job still allows %d failed parts; %v", count(job.Spec.MaxFailedIndexes), err)
+	if err != nil || count(job.Spec.MaxFailedIndexes) != 1 {
+		t.Errorf("the Job allows %d failed parts; %v", count(job.Spec.MaxFailedIndexes), err)
 	}
 }

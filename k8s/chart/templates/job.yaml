@@ -24,7 +24,7 @@ spec:
   {{- if eq .Values.shape "run" }}
   maxFailedIndexes: 0
   {{- else }}
-  # A finished part may count as failed (see the last rule), which must not end the others.
+  # The other parts do the work of one that has failed. A finished part may count as failed too; see the last rule.
   maxFailedIndexes: {{ sub $pods 1 }}
   {{- end }}
   {{- range $key, $value := omit .Values.job "suspend" }}
