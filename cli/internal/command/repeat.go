@@ -13,8 +13,9 @@ import (
 // BeginRepeat notes the stored results that a command repeats, if its scenario is an as-run.yaml.
 // out is the place of the new results, if that is known. design is nil for a single run.
 func (e *Env) BeginRepeat(f *RunFlags, design *SweepFlags, out string, isRemote bool) {
-	c := repeat.Command{File: f.File, Out: out, HasParticipants: len(f.Participants) > 0, IsRemote: isRemote,
+	c := repeat.Command{File: f.File, Out: out, IsRemote: isRemote,
 		Options: scenario.Options{Models: e.Models, Seed: f.Seed, End: f.End, Set: f.Set}}
+	c.HasParticipants = len(f.Participants) > 0 || len(f.live.feeds) > 0 || f.live.gateways.arguments() != ""
 	if design != nil {
 		c.Options.Vary = design.Spec.Vary
 		c.From = design.Spec.From
