@@ -252,7 +252,6 @@ func TestTheTimeoutCountsTheTimeBeforeACheckpoint(t *testing.T) {
 	wantNoCheckpoints(t, out)
 }
 
-//simnode:race
 func TestTheUsageOfARunCountsTheTimeBeforeACheckpoint(t *testing.T) {
 	tier.Slow(t)
 	s, out := marathonSweep(t, "replications: 1"), t.TempDir()

@@ -61,7 +61,8 @@ func (w *Watcher) takeCensus(ctx context.Context) (*census, error) {
 
 // addUnfinished adds a point, given the tally of its rows before the first gap.
 func (c *census) addUnfinished(ctx context.Context, point int, t *tally) error {
-	s, gap, retried := c.Sweep, t.n+t.failed, 0
+	s, gap := c.Sweep, t.n+t.failed
+	retried := 0
 	err := c.eachRangeFrom(ctx, point, gap, s.Most, func(rows []Row) error {
 		for _, r := range rows {
 			t.add(r)

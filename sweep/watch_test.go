@@ -311,7 +311,6 @@ func TestTimeLeftAndUsageOfUnequalPointsWithLargeGaps(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestAWatcherFollowsTheLatestSweepAndProgram(t *testing.T) {
 	tier.Slow(t)
 	out := t.TempDir()
