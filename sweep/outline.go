@@ -86,7 +86,7 @@ func (o *outline) open(rule string, models []sim.Model) (*Sweep, error) {
 	}
 	isSame := s.idWith(forkHash) == o.ID || s.Template.KeepsDefaults
 	s.setID(o.ID)
-	if !isSame || s.rule != rule {
+	if !isSame || s.rule != rule || s.isOwnModel() != o.IsOwnModel {
 		return nil, errOtherModel
 	}
 	s.Program = o.Program
