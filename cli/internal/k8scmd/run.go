@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/cli/internal/command"
+	"github.com/simnode/simnode/cli/internal/repeat"
 	"github.com/simnode/simnode/internal/run/study"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/k8s"
@@ -127,6 +128,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server 
 			}
 			lock.Close()
 		}
+		e.BeginRepeat(f.run, f.design, cmp.Or(out, filepath.Join("out", r.Name)), true)
 		if err := e.startRelease(ctx, c, order, r, f, kube.Notify); err != nil {
 			return err
 		}
@@ -264,7 +266,7 @@ func (e *env) fetchInsteadOfResults(
 	if hasEarlier {
 		return nil
 	}
-	return cmp.Or(e.printFetchedSweep(text, dir, format, nil), design.WriteRunsCSV(dir))
+	return cmp.Or(e.printFetchedSweep(ctx, text, dir, format, nil), design.WriteRunsCSV(dir))
 }
 
 // fetchEarlierResults fetches the results that an earlier job has left at the place of a failed or
@@ -341,13 +343,13 @@ func (e *env) fetchK8sResults(ctx context.Context, c *client.Client, j *client.J
 		}
 		s.AddWarnings(e.authorWarnings(s.Model, author)...)
 		err = e.ToPrint(s, format).Print(e.Stdout, e.SummaryFormat(format))
-		return cmp.Or(err, e.CheckStrict(s.Warnings))
+		return cmp.Or(err, e.EndRun(ctx, s, repeat.Results{Where: dir}))
 	}
-	return e.printFetchedSweep(text, dir, format, author)
+	return e.printFetchedSweep(ctx, text, dir, format, author)
 }
 
 // printFetchedSweep prints the summary of a sweep whose results are in dir. author may be nil.
-func (e *env) printFetchedSweep(text []byte, dir, format string, author *study.Program) error {
+func (e *env) printFetchedSweep(ctx context.Context, text []byte, dir, format string, author *study.Program) error {
 	var s sweep.Summary
 	if err := json.Unmarshal(text, &s); err != nil {
 		return fmt.Errorf("%s is not the summary of a sweep: %w", filepath.Join(dir, summary.File), err)
@@ -357,7 +359,7 @@ func (e *env) printFetchedSweep(text []byte, dir, format string, author *study.P
 	if err == nil && format != "json" {
 		err = cmp.Or(e.Printf("\n%s has %s\n", dir, strings.Join(s.Files(), ", ")), e.NameReport(dir))
 	}
-	return cmp.Or(err, e.CheckStrict(s.Warnings))
+	return cmp.Or(err, e.EndSweep(ctx, &s, repeat.Results{Where: dir}))
 }
 
 // failureOf returns the error of a failed job.
