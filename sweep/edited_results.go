@@ -83,6 +83,12 @@ func (p *outputStore) editionFiles(editions map[string]*edition) (names []string
 	return names
 }
 
+// hasAdoptedEdition reports whether an adopted build has rows of an edition of the sweep.
+func (s *Sweep) hasAdoptedEdition(ctx context.Context, store *outputStore, c *counted) bool {
+	editions, _ := s.editions(ctx, store) // openFamily reports a store that fails.
+	return slices.ContainsFunc(store.editionFiles(editions), c.isAdopted)
+}
+
 // formulasOf returns the section results of a variant at a point, or nil if its setup fails.
 func (s *Sweep) formulasOf(ctx context.Context, v *scenario.Variant, point int) *formulas.Section {
 	section, _ := workers.CallWithTimeout(ctx, s.Timeout, func() *formulas.Section {

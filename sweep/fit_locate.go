@@ -66,7 +66,7 @@ func (s *Sweep) copyLedger(ctx context.Context, o Options, dir string) (*fileLed
 	if ledger.counted, err = s.chooseRows(ctx, store, o); err != nil {
 		return nil, err
 	}
-	s.announce(store, ledger.counted, o)
+	s.announce(ctx, store, ledger.counted, o)
 	names := store.rowFiles(s.id, Part{})
 	if err := store.download(ctx, names, dir); err != nil {
 		return nil, err

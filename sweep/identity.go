@@ -120,7 +120,7 @@ func (s *Sweep) asStored(ctx context.Context, o Options) (*Sweep, *counted, erro
 		return nil, nil, err
 	}
 	found = cmp.Or(found, seeded)
-	found.announce(store, c, o)
+	found.announce(ctx, store, c, o)
 	if found == s {
 		return s, c, nil
 	}

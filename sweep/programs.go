@@ -85,12 +85,12 @@ func (c *counted) noteOrigins(held turns.Store) {
 }
 
 // announce tells the user whose rows in a store the sweep adopts, and whose it leaves aside.
-func (s *Sweep) announce(store *outputStore, c *counted, o Options) {
+func (s *Sweep) announce(ctx context.Context, store *outputStore, c *counted, o Options) {
 	if c == nil {
 		return
 	}
 	choice := c.choice
-	if choice.Adopts != "" && !s.hasAdoptedRows(store, c) {
+	if choice.Adopts != "" && !s.hasAdoptedRows(store, c) && !s.hasAdoptedEdition(ctx, store, c) {
 		o.Notify(fmt.Sprintf("no run of build %s is used: its runs in %s have another scenario, input file, "+
 			"seed or sweep setting, or a model with other parameters or another version", choice.Adopts, o.shownOut()))
 		choice.Adopts = ""
