@@ -90,7 +90,7 @@ func TestNoK8sCommandAdvisesAFlagThatItLacks(t *testing.T) {
 	hasFlag := func(verb, flag string) bool {
 		return regexp.MustCompile(`(?m)^ +(-\w, )?` + flag + `[ \[]`).MatchString(output(verb + " --help"))
 	}
-	for _, verb := range []string{"status", "logs", "stop", "results", "checkpoint", "prune", "delete"} {
+	for _, verb := range []string{"status", "logs", "stop", "results", "checkpoint", "program", "prune", "delete"} {
 		for _, args := range []string{"town", "other", "other --namespace none"} {
 			t.Chdir(t.TempDir())
 			for line := range strings.Lines(output(verb + " " + args)) {

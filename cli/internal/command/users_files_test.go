@@ -75,6 +75,7 @@ func otherPathFlags() map[string]string {
 		"node --data":            "TestNodeRefusesAUsersFolders",
 		"k8s image --out":        "TestK8sImageKeepsAUsersFile",
 		"k8s checkpoint --out":   "needs a new directory, as checkpoint import does",
+		"k8s program --out":      "needs a new directory, as checkpoint import does",
 		"k8s results --out":      "TestFetchKeepsAUsersFileAndTheFetchedResults in k8s/client",
 		"k8s run --out":          "is k8s results --out",
 		"k8s results --runs-csv": "is sweep --runs-csv",

@@ -53,7 +53,8 @@ func Command(shared *command.Env) *cobra.Command {
 	}
 	cmd.AddCommand(e.k8sRenderCommand(), e.k8sPackCommand(), e.k8sRoleCommand())
 	cmd.AddCommand(e.k8sImageCommand(), e.k8sRunCommand(), e.k8sStatusCommand(), e.k8sLogsCommand(), e.k8sStopCommand(), e.k8sResultsCommand(), e.k8sStoreCommand())
-	cmd.AddCommand(e.k8sCheckpointCommand(), e.k8sListCommand(), e.k8sDeleteCommand(), e.k8sPruneCommand(), e.k8sStoredProgramCommand())
+	cmd.AddCommand(e.k8sCheckpointCommand(), e.k8sProgramCommand())
+	cmd.AddCommand(e.k8sListCommand(), e.k8sDeleteCommand(), e.k8sPruneCommand(), e.k8sStoredProgramCommand())
 	return cmd
 }
 

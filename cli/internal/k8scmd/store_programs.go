@@ -75,7 +75,9 @@ func (e *env) programQuestions() (all []*cobra.Command) {
 		func(ctx context.Context, args []string) (any, error) {
 			return findStoredRows(ctx, args[0], study.Program{Builds: args[1:]})
 		})
-	return all
+	add("executables WHERE", "List the stored programs of the place WHERE", 1,
+		func(ctx context.Context, args []string) (any, error) { return tablestore.ListExecutables(ctx, args[0]) })
+	return append(all, e.storeExecutableCommand())
 }
 
 // openCheckpoints opens the archive of the ranks whose results are at a location.
