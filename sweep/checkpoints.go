@@ -98,17 +98,39 @@ func (e *execution) openCheckpoints() *ledgerCheckpoints {
 	if e.schedule != nil {
 		l.orders.checkpointSchedule = *e.schedule
 	}
-	for _, c := range e.store.checkpoints() {
-		isOfOtherProgram := c.isFinished() && e.counted != nil && !e.counted.Counts(c.work())
-		if c.sweep != e.id || isOfOtherProgram {
+	l.offer(e.store, e.counted)
+	return l
+}
+
+// findCheckpoints lists the ledger for the checkpoints that other parts have left.
+func (e *execution) findCheckpoints(ctx context.Context) error {
+	sizes, err := e.store.List(ctx, ledgerDir)
+	if err == nil {
+		e.pool.checkpoints.offer(&outputStore{sizes: sizes}, e.counted)
+	}
+	return err
+}
+
+// offer replaces the usable checkpoints with those that count in the listing of a store. l may be nil.
+func (l *ledgerCheckpoints) offer(store *outputStore, c *counted) {
+	if l == nil {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	clear(l.usable)
+	for _, found := range store.checkpoints() {
+		isOfOtherProgram := found.isFinished() && c != nil && !c.Counts(found.work())
+		if _, isSpent := l.spent[found.name]; isSpent || isOfOtherProgram || found.sweep != l.sweep.id {
 			continue
 		}
-		l.files[c.run] = append(l.files[c.run], c.name)
-		if c.isFinished() {
-			l.usable[c.run.Point] = append(l.usable[c.run.Point], c)
+		if !slices.Contains(l.files[found.run], found.name) {
+			l.files[found.run] = append(l.files[found.run], found.name)
+		}
+		if found.isFinished() {
+			l.usable[found.run.Point] = append(l.usable[found.run.Point], found)
 		}
 	}
-	return l
 }
 
 // hasPoint reports whether a run of a point may continue. l may be nil.
@@ -300,9 +322,9 @@ func (l *ledgerCheckpoints) removeSpent(ctx context.Context) {
 	}
 }
 
-// settle is called when the runs have ended, and their rows are stored. A share that is finished
+// settle is called when the runs have ended, and their rows are stored. A run that is finished
 // also loses the checkpoints that a crash has left, and those of repetitions. l may be nil.
-func (l *ledgerCheckpoints) settle(ctx context.Context, share Part, isFinished bool) {
+func (l *ledgerCheckpoints) settle(ctx context.Context, isFinished func(workers.RunID) bool) {
 	if l == nil {
 		return
 	}
@@ -311,7 +333,7 @@ func (l *ledgerCheckpoints) settle(ctx context.Context, share Part, isFinished b
 	l.mu.Lock()
 	names := slices.Collect(maps.Keys(l.spent))
 	for run, files := range l.files {
-		if isFinished && l.sweep.owns(share, run.Point, run.Replication) {
+		if isFinished(run) {
 			names = append(names, files...)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/ruleset"
+	"github.com/simnode/simnode/sweep/internal/claims"
 	"github.com/simnode/simnode/sweep/internal/workers"
 )
 
@@ -21,6 +22,7 @@ var errBeginAgain = errors.New("the run must begin again")
 // ledger.
 type runInProgress struct {
 	checkpoints *ledgerCheckpoints
+	grace       time.Duration
 	// batch begins with the run.
 	batch batch
 	// past is what the worker had done before this run.
@@ -34,7 +36,7 @@ type runInProgress struct {
 // runOrContinue performs the first run of a batch, from its checkpoint if it has one.
 func (p *Pool) runOrContinue(ctx context.Context, process *workers.Process, b batch) (reply, error) {
 	l, timeout := p.checkpoints, p.sweep.Timeout
-	run := &runInProgress{checkpoints: l, batch: b, past: process.Past()}
+	run := &runInProgress{checkpoints: l, grace: p.grace, batch: b, past: process.Past()}
 	// A worker starts the later runs of a batch by itself, and so from their beginning.
 	if !process.IsInBatch() && l.hasPoint(b.Like.Point) {
 		run.batch = batchOf(b.first())
@@ -107,16 +109,15 @@ func (r Row) continuing(from runCheckpoint) Row {
 	return r
 }
 
-func (run *runInProgress) BeginStop() bool {
-	if !run.isStoppable.Load() {
-		return false
+func (run *runInProgress) BeginStop(cause error) time.Duration {
+	if !run.isStoppable.Load() || errors.Is(cause, workers.ErrTimeout) || errors.Is(cause, claims.ErrNotNeeded) {
+		return 0
 	}
 	l := run.checkpoints
 	l.sayStopping.Do(func() {
-		l.notify(fmt.Sprintf("stopping: the runs in progress have %v to store checkpoints",
-			workers.CheckpointGrace))
+		l.notify(fmt.Sprintf("stopping: the runs in progress have %v to store checkpoints", run.grace))
 	})
-	return true
+	return run.grace
 }
 
 // TakeNote handles a line of the worker's output, if the line holds a checkpointNote.

@@ -30,8 +30,8 @@ func (c *choiceCourse) verdict(point int) selection.Verdict {
 	return c.procedure.Verdict(point)
 }
 
-// isChoosing reports whether the drive follows the rounds of a choice. A part lacks the rows of the
-// others, so it runs only its share of the first round, and leaves the rest to the merge.
+// isChoosing reports whether the drive follows the rounds of a choice. A part with a fixed share
+// lacks the rows of the others, so it leaves all but the first round to the merge.
 func (d *Drive) isChoosing() bool { return d.Sweep.Choose != nil && d.Part.Of == 0 }
 
 // runChoice runs rounds until no alternative is open, or those that are have had their most runs.
@@ -82,6 +82,9 @@ func (d *Drive) runReplications(ctx context.Context, points []int, from, to int)
 		d.choice.runs[point] = to
 	}
 	d.mu.Unlock()
+	if err := d.shareReplications(ctx, points, from, to); err != nil {
+		return err
+	}
 	return d.inParallel(ctx, len(points), func(ctx context.Context, i int) error {
 		step := d.Sweep.rowsAtOnce()
 		for n := from; n < to && !d.isOvertaken(); n += step {

@@ -72,6 +72,10 @@ type Drive struct {
 	// FetchTable, unless nil, brings a missing file to TableDir, and reports whether it has found one.
 	FetchTable func(context.Context, TableFile) (bool, error)
 
+	// dealsInTurn is outputStore.dealsInTurn.
+	dealsInTurn bool
+	// crew is nil unless other parts compute rows for this Drive.
+	crew *leader
 	// lacksTables, unless nil, is called for each stored run whose tables are missing.
 	lacksTables func()
 	// onPoint, unless nil, gets the tally of each point that enters the results. mu is held.
@@ -129,6 +133,8 @@ type Progress struct {
 	// Alternatives counts the points that a choice has not decided yet.
 	Alternatives int `json:",omitempty"`
 	Events       uint64
+	// IsMerged is set at the end of a part if another part has written the results.
+	IsMerged bool `json:",omitempty"`
 	// Point is the earliest point in progress that has estimates.
 	Point int
 	// Estimates holds the estimates of Point, by output.
@@ -184,8 +190,8 @@ func (d *Drive) beginPass() {
 	}
 }
 
-// isSearching reports whether the drive follows the searches of a fit. A part lacks the rows of the
-// others, so it leaves the searches to the merge.
+// isSearching reports whether the drive follows the searches of a fit. A part with a fixed share lacks
+// the rows of the others, so it leaves the searches to the merge.
 func (d *Drive) isSearching() bool { return d.Sweep.Fit != nil && d.Part.Of == 0 }
 
 // runPass walks over all points once.
@@ -201,6 +207,9 @@ func (d *Drive) runPass(ctx context.Context) error {
 
 // runPoints runs the points from first on.
 func (d *Drive) runPoints(ctx context.Context, first int) error {
+	if err := d.sharePoints(ctx, first); err != nil {
+		return err
+	}
 	return d.inParallel(ctx, len(d.counts)-first, func(ctx context.Context, i int) error {
 		return d.runPoint(ctx, first+i)
 	})
@@ -226,7 +235,7 @@ func (d *Drive) runPoint(ctx context.Context, point int) error {
 	d.active[point] = t
 	d.mu.Unlock()
 	n, check := 0, s.Fewest
-	if s.partsPerPoint(d.Part) == 1 && !s.owns(d.Part, point, 0) {
+	if s.partsPerPoint(d.Part) == 1 && !d.owns(point, 0) {
 		check = 0
 	}
 	for n < check {
@@ -276,27 +285,33 @@ func (d *Drive) addNetwork(name string) {
 	d.networks[name] = true
 }
 
+// storedRows returns the rows that count among the replications in [from, to) of a point. all lists
+// the replications of the part's share, and missing those without a row.
+func (d *Drive) storedRows(ctx context.Context, point, from, to int) (rows map[int]Row, all, missing []int, _ error) {
+	rows, err := d.Ledger.Read(point, from, to)
+	if err = cmp.Or(err, ctx.Err()); err == nil {
+		err = d.dropRowsWithoutTables(ctx, rows)
+	}
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	for i := from; i < to; i++ {
+		if !d.owns(point, i) {
+			continue
+		}
+		if r, have := rows[i]; have && !d.Sweep.reusable(r) {
+			delete(rows, i)
+		}
+		all = append(all, i)
+	}
+	missing, err = d.copyEarlierRuns(ctx, point, all, rows)
+	return rows, all, missing, err
+}
+
 // tallyRange adds a range of replications to the tally, in order, as they become available.
 func (d *Drive) tallyRange(ctx context.Context, t *tally, point, from, to int) error {
 	s := d.Sweep
-	rows, err := d.Ledger.Read(point, from, to)
-	if err = cmp.Or(err, ctx.Err()); err != nil {
-		return err
-	}
-	if err := d.dropRowsWithoutTables(ctx, rows); err != nil {
-		return err
-	}
-	var waiting []int
-	for i := from; i < to; i++ {
-		if !s.owns(d.Part, point, i) {
-			continue
-		}
-		if r, have := rows[i]; have && !s.reusable(r) {
-			delete(rows, i)
-		}
-		waiting = append(waiting, i)
-	}
-	missing, err := d.copyEarlierRuns(ctx, point, waiting, rows)
+	rows, waiting, missing, err := d.storedRows(ctx, point, from, to)
 	if err != nil {
 		return err
 	}
@@ -340,19 +355,14 @@ func (d *Drive) tallyRange(ctx context.Context, t *tally, point, from, to int) e
 
 // count adds the next row of a point to its tally. d.mu must be held.
 func (d *Drive) count(t *tally, r Row) error {
-	switch s := d.Sweep; {
-	case r.Refused && (r.Isolated || !d.isOvertaken()):
-		return s.refusal(r)
-	case d.isOvertaken():
+	if isRefusedForGood := r.Refused && r.Isolated; d.isOvertaken() && !isRefusedForGood {
 		return nil
-	case r.Error != "" && !s.Skip:
-		return s.failure(r)
-	case r.Error != "":
+	}
+	if err := d.Sweep.checkRow(r); err != nil {
+		return err
+	}
+	if r.Error != "" {
 		d.progress.Failed++
-	default:
-		if err := s.checkOutputs(r); err != nil {
-			return err
-		}
 	}
 	d.progress.Events += r.Events
 	d.noteLastRun(r)
@@ -361,6 +371,19 @@ func (d *Drive) count(t *tally, r Row) error {
 		return nil // recordPoint chooses among the outputs
 	}
 	return checkCount(t.outputs)
+}
+
+// checkRow returns the error with which a row ends the sweep, if any.
+func (s *Sweep) checkRow(r Row) error {
+	switch {
+	case r.Refused:
+		return s.refusal(r)
+	case r.Error == "":
+		return s.checkOutputs(r)
+	case s.Skip:
+		return nil
+	}
+	return s.failure(r)
 }
 
 // checkOutputs refuses a row that lacks an output that the sweep names.

@@ -187,7 +187,7 @@ func TestDifferencesOfLinksDoNotDependOnHowTheSweepRan(t *testing.T) {
 	ran(t, s, Options{Out: want, Workers: 1})
 
 	out := t.TempDir()
-	ran(t, s, Options{Out: out, Part: Part{1, 2}, Merge: true, Workers: 2})
+	ran(t, s, Options{Out: out, Part: Part{1, 2}, Workers: 2})
 	result, _ := ran(t, s, Options{Out: out, Part: Part{0, 2}, Merge: true, Workers: 2})
 	sameFiles(t, "in parts", result, out, want)
 

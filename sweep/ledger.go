@@ -55,6 +55,8 @@ type fileLedger struct {
 	retriesOthers bool
 	// loaded is the number of rows in the files that scan has indexed.
 	loaded int
+	// scanned has the number of bytes that it has read of each.
+	scanned map[string]int64
 
 	mu    sync.Mutex
 	index map[spanKey][]span
@@ -84,7 +86,9 @@ type span struct {
 }
 
 func newFileLedger(dir, prefix string) *fileLedger {
-	return &fileLedger{dir: dir, prefix: prefix, index: map[spanKey][]span{}, ends: map[int]int{}}
+	return &fileLedger{
+		dir: dir, prefix: prefix, index: map[spanKey][]span{}, ends: map[int]int{}, scanned: map[string]int64{},
+	}
 }
 
 // newLedger returns a ledger in dir that shows only the rows which count for the sweep.
@@ -146,11 +150,12 @@ func (l *fileLedger) load(name string) (sample *Row, err error) {
 	return sample, err
 }
 
-// scan indexes a file, and passes the JSON of each row to see.
+// scan indexes the new lines of a file, and passes the JSON of each row to see.
 func (l *fileLedger) scan(name string, see func(point int, data []byte)) error {
 	content, err := os.ReadFile(filepath.Join(l.dir, name))
-	at := int64(0)
-	for line := range bytes.Lines(l.counted.countedPrefix(name, content)) {
+	content = l.counted.countedPrefix(name, content)
+	at := min(l.scanned[name], int64(len(content)))
+	for line := range bytes.Lines(content[at:]) {
 		if point, replication, data, ok := decodeLine(line); ok {
 			l.addToIndex(point, replication, span{name, at, at + int64(len(line))})
 			l.review.noteStored(data)
@@ -159,7 +164,15 @@ func (l *fileLedger) scan(name string, see func(point int, data []byte)) error {
 		}
 		at += int64(len(line))
 	}
+	l.scanned[name] = int64(bytes.LastIndexByte(content, '\n') + 1) // The last line may still grow.
 	return err
+}
+
+// lacks reports whether a file of a given size has lines that the index lacks.
+func (l *fileLedger) lacks(name string, size int64) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return size > l.scanned[name] && !slices.Contains(l.written, name)
 }
 
 func (l *fileLedger) addToIndex(point, replication int, line span) {
@@ -345,6 +358,16 @@ func (l *fileLedger) flush() error {
 	defer l.mu.Unlock()
 	if err := cmp.Or(l.err, l.closeFile()); err != nil {
 		return writeError(err)
+	}
+	return nil
+}
+
+// failure returns the error of an earlier write or sync, if any.
+func (l *fileLedger) failure() error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.err != nil {
+		return writeError(l.err)
 	}
 	return nil
 }

@@ -3,6 +3,9 @@ package sweep
 import (
 	"bytes"
 	"context"
+	"fmt"
+	"strings"
+	"time"
 
 	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/sweep/internal/claims"
@@ -43,4 +46,32 @@ func (f crewFiles) Delete(ctx context.Context, name string) error {
 // partsAtWork returns the processes that have a heartbeat in the store, of any sweep.
 func (p *outputStore) partsAtWork(ctx context.Context) ([]claims.Member, error) {
 	return claims.Members(ctx, crewFiles{p})
+}
+
+// hasRounds reports whether a crew has worked in the store, by the listing of the ledger.
+func (p *outputStore) hasRounds() bool {
+	for name := range p.sizes {
+		if isOfCrew(name) && !strings.HasSuffix(name, claims.BeatSuffix) {
+			return true
+		}
+	}
+	return false
+}
+
+// isOfCrew reports whether a name in the listing of the ledger is in crewDir.
+func isOfCrew(name string) bool { return strings.HasPrefix(ledgerDir+"/"+name, crewDir+"/") }
+
+// member describes this process for its heartbeat.
+func (s *Sweep) member(o Options) claims.Member {
+	return claims.Member{
+		Rule: s.rule, Part: o.Part.short(), Host: thisHost(), Workers: o.Workers,
+		Started: time.Now().UTC(), LostAfter: o.LostAfter,
+	}
+}
+
+// showLife keeps a heartbeat for an execution outside a crew, by which others can see it work.
+func (e *execution) showLife(ctx context.Context) {
+	beat := claims.NewHeartbeat(crewFiles{e.store}, fmt.Sprintf("%dof%d", e.Part.Index, e.Part.Of), e.member(e.Options))
+	end := beat.Keep(ctx, func() int { return e.pool.Timing().Finished }, func(string) {})
+	e.atClose = append(e.atClose, func() { end(ctx, true) })
 }

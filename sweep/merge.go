@@ -19,8 +19,10 @@ type Parts struct {
 	// Replaced lists those of them that only a replaced program has finished: one whose work another
 	// program has begun anew, as after an edit of the model.
 	Replaced []Part
-	stores   []*outputStore
-	counted  *counted
+	// HaveClaimed is set if the parts have claimed their runs. They then count as a single part.
+	HaveClaimed bool
+	stores      []*outputStore
+	counted     *counted
 }
 
 // FindParts opens the directories and object stores that parts have written to. If one was used for
@@ -75,8 +77,12 @@ func FindParts(ctx context.Context, sources []string, models []sim.Model) (_ *Pa
 	if err != nil {
 		return p, err
 	}
-	p.Unfinished = unfinished(p.stores, first.Rule, first.Part.Of, finishes)
-	neverFinished := unfinished(p.stores, first.Rule, first.Part.Of, func(string) bool { return true })
+	n := first.Part.Of
+	if p.HaveClaimed = first.Claims; p.HaveClaimed {
+		n = wholeInParts().Of
+	}
+	p.Unfinished = unfinished(p.stores, first.Rule, n, finishes)
+	neverFinished := unfinished(p.stores, first.Rule, n, func(string) bool { return true })
 	for _, part := range p.Unfinished {
 		if is, started := current[part]; started && !is {
 			p.Outdated = append(p.Outdated, part)
@@ -125,6 +131,9 @@ func unfinished(stores []*outputStore, rule string, n int, accepts func(build st
 			}
 		}
 	}
+	if finished[wholeInParts()] {
+		return nil
+	}
 	for i := range min(n, maxParts) {
 		if part := (Part{i, n}); !finished[part] {
 			parts = append(parts, part)
@@ -155,6 +164,7 @@ func (p *outputStore) markers(ctx context.Context) (list []marker, err error) {
 // whole sweep.
 func (p *Parts) Merge(ctx context.Context, o Options) (*Summary, error) {
 	o.Part, o.Fresh = Part{}, false
+	o.Merge = false
 	o.counted = p.counted
 	if err := p.Sweep.checkOptions(o, true); err != nil {
 		return nil, err

@@ -70,6 +70,9 @@ func (p *Parts) sharesByBuild(markers []marker) map[string][]turns.Share {
 		if len(m.Builds) > 0 {
 			add(m.Builds[0], m.Part)
 		}
+		if len(m.Builds) > 0 && m.Claims { // Any run may be its work.
+			add(m.Builds[0], wholeInParts())
+		}
 	}
 	for _, store := range p.stores {
 		for _, name := range store.rowFiles(p.Sweep.id, Part{}) {

@@ -31,7 +31,7 @@ func TestPartsThatFinishTogetherMerge(t *testing.T) {
 	ran(t, s, Options{Out: want, Workers: 1})
 	for _, scheme := range []string{"", "file://"} { // a URL has no lock, like any object store
 		out := t.TempDir()
-		for _, how := range []string{"new", "all finished"} { // the second time, every part merges
+		for _, how := range []string{"new", "all finished"} { // the second time, the command is repeated
 			var merged atomic.Int32
 			var parts sync.WaitGroup
 			for i := range 3 {
@@ -53,7 +53,7 @@ func TestPartsThatFinishTogetherMerge(t *testing.T) {
 	}
 }
 
-func TestTheLastPartMerges(t *testing.T) {
+func TestAPartMergesWhenItHasTheLock(t *testing.T) {
 	tier.Full(t)
 	s, want, out := diceSweep(t, "until: {output: x, relative: 0.3}, round: 10"), t.TempDir(), t.TempDir()
 	ran(t, s, Options{Out: want, Workers: 1})
@@ -61,20 +61,9 @@ func TestTheLastPartMerges(t *testing.T) {
 		o.Out, o.Merge, o.Workers = out, true, 1
 		return s.Run(ctx, o)
 	}
-	// Neither another sweep nor another number of parts finishes this one.
-	for _, c := range []struct {
-		s    *Sweep
-		part Part
-	}{{diceSweep(t, "replications: 2"), Part{1, 2}}, {s, Part{1, 3}}, {s, Part{0, 2}}} {
-		if result, err := run(t.Context(), c.s, Options{Part: c.part}); result != nil || err != nil {
-			t.Fatalf("part %v: %v, %v", c.part, result, err)
-		}
-	}
-
-	// A scheduler may start a finished part twice and end the spare one.
-	ctx, cancel := context.WithCancel(t.Context())
-	if _, err := run(ctx, s, Options{Part: Part{0, 2}, Progress: func(Progress) { cancel() }}); !errors.Is(err, context.Canceled) {
-		t.Fatalf("spare part: %v", err)
+	// The end of another sweep is not that of this one.
+	if result, err := run(t.Context(), diceSweep(t, "replications: 2"), Options{Part: Part{1, 2}}); result == nil || err != nil {
+		t.Fatalf("another sweep: %v, %v", result, err)
 	}
 
 	// The last part waits for the lock. It is stopped the first time, and gets the lock the second.
@@ -88,7 +77,7 @@ func TestTheLastPartMerges(t *testing.T) {
 			}
 		}}
 	}
-	ctx, cancel = context.WithCancel(t.Context())
+	ctx, cancel := context.WithCancel(t.Context())
 	if _, err := run(ctx, s, whenWaiting(cancel)); !errors.Is(err, context.Canceled) {
 		t.Fatalf("stopped while waiting: %v", err)
 	}
@@ -99,8 +88,17 @@ func TestTheLastPartMerges(t *testing.T) {
 	sameResults(t, "merged", out, want)
 
 	rows := rowsIn(t, out)
-	if result, err := run(t.Context(), s, Options{Part: Part{0, 2}}); result == nil || err != nil || rowsIn(t, out) != rows {
-		t.Errorf("after the merge: %v, %v, %d rows instead of %d", result, err, rowsIn(t, out), rows)
+	for _, c := range []struct {
+		how    string
+		part   Part
+		merges bool
+	}{{"late", Part{0, 2}, false}, {"repeated", Part{1, 2}, true}, {"without results", Part{0, 2}, true}} {
+		if c.how == "without results" {
+			check(t, os.Remove(filepath.Join(out, "summary.json")))
+		}
+		if result, err := run(t.Context(), s, Options{Part: c.part}); (result != nil) != c.merges || err != nil || rowsIn(t, out) != rows {
+			t.Errorf("%s: %v, %v, %d rows instead of %d", c.how, result, err, rowsIn(t, out), rows)
+		}
+		sameResults(t, c.how, out, want)
 	}
-	sameResults(t, "merged again", out, want)
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"sync"
 	"time"
 
 	"github.com/simnode/simnode/internal/archive"
@@ -28,47 +29,110 @@ const (
 )
 
 // mirror uploads the new rows and tables of a ledger to an object store. An object cannot grow,
-// so each upload ends the ledger's file, and no row is sent twice.
+// so each upload ends the ledger's file, and no row is sent twice. It is safe for concurrent use.
 type mirror struct {
 	store  *outputStore
 	ledger *fileLedger
 	tables *ledgerTables
+	notify func(string)
+	// isFlushedByOthers is set in a crew, where the end of each batch brings an upload.
+	isFlushedByOthers bool
+	loop              *wait.Loop
+	// endAlert ends the watch for a stop.
+	endAlert func()
+
+	mu sync.Mutex
 	// sent is how many of the ledger's files the store has.
 	sent int
 	// ended is how many files tick has ended.
 	ended int
-	// wait is the time until tick may end another file.
-	wait time.Duration
+	// waited is the time since the last file was ended, in whole ticks.
+	waited time.Duration
 }
 
-// startMirror uploads periodically. The returned function ends that with a final upload. If it
-// fails, its error refers to the ledger's directory, which the caller must therefore keep.
-func startMirror(ctx context.Context, store *outputStore, l *fileLedger, tables *ledgerTables,
-	notify func(string)) (end func() error) {
-	m := &mirror{store: store, ledger: l, tables: tables}
-	loop := keepStoring(ctx, uploadEvery, notify, "the sweep continues and will retry", func() error { return m.tick(ctx) })
-	return func() error {
-		<-loop.Stop()
-		ctx, cancel := finalContext(ctx)
-		defer cancel()
-		l.endFile()
-		if err := persist(ctx, notify, func() error { return m.send(ctx) }); err != nil {
-			if errors.Is(err, context.Canceled) { // it must not pass for a mere signal
-				err = errors.New(err.Error())
-			}
-			return &StoreError{fmt.Errorf("%d finished runs are not stored: %w; the same command repeats them, unless you first copy %s*.rows to %s/%s",
-				m.unsent(), err, filepath.Join(l.dir, l.prefix), store, ledgerDir)}
+// startMirror uploads the ledger, if Out is an object store.
+func (e *execution) startMirror(ctx context.Context) {
+	if e.dir == e.Out {
+		return
+	}
+	e.mirror = &mirror{store: e.store, ledger: e.ledger, tables: e.tables, notify: e.Notify, isFlushedByOthers: e.Merge}
+	e.mirror.start(ctx)
+	if l := e.pool.checkpoints; l != nil {
+		l.place = afterRows{l.place, e.mirror}
+	}
+}
+
+// afterRows stores a checkpoint only after the finished rows, which matter more if time runs out.
+type afterRows struct {
+	CheckpointStore
+	mirror *mirror
+}
+
+func (s afterRows) Put(ctx context.Context, name, path string) error {
+	_ = s.mirror.flush(ctx) // The mirror tries again, and reports what it cannot upload.
+	return s.CheckpointStore.Put(ctx, name, path)
+}
+
+// start uploads periodically, and at once when ctx is done.
+func (m *mirror) start(ctx context.Context) {
+	m.loop = wait.Start(wait.Schedule{Period: uploadEvery}, func(previous error) error {
+		err := m.tick(ctx)
+		if err != nil && previous == nil && ctx.Err() == nil {
+			m.notify(fmt.Sprintf("%v; the sweep continues and will retry", err))
 		}
+		return err
+	})
+	m.endAlert = wait.Beside(context.WithoutCancel(ctx), func(watching context.Context) {
+		if wait.For(watching, ctx.Done()) {
+			_ = m.flush(watching) // end tries again
+		}
+	})
+}
+
+// end makes a final upload. If that fails, its error refers to the ledger's directory, which the
+// caller must therefore keep. m may be nil.
+func (m *mirror) end(ctx context.Context) error {
+	if m == nil {
 		return nil
 	}
+	<-m.loop.Stop()
+	ctx, cancel := finalContext(ctx)
+	defer cancel()
+	// An upload that the stop has begun may finish, within the same time.
+	defer context.AfterFunc(ctx, m.endAlert)()
+	defer m.endAlert()
+	err := persist(ctx, m.notify, func() error { return m.flush(ctx) })
+	if err == nil {
+		return nil
+	}
+	if errors.Is(err, context.Canceled) { // it must not pass for a mere signal
+		err = errors.New(err.Error())
+	}
+	return &StoreError{fmt.Errorf("%d finished runs are not stored: %w; the same command repeats them, unless you first copy %s*.rows to %s/%s",
+		m.unsent(), err, filepath.Join(m.ledger.dir, m.ledger.prefix), m.store, ledgerDir)}
+}
+
+// flush uploads all rows so far.
+func (m *mirror) flush(ctx context.Context) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.ledger.endFile() {
+		m.waited = 0
+	}
+	return m.send(ctx)
 }
 
 // tick is called every uploadEvery. It uploads the new rows if the pause is over, and full files in
 // any case.
 func (m *mirror) tick(ctx context.Context) error {
-	m.wait -= uploadEvery
-	if m.wait <= 0 && m.ledger.endFile() {
-		m.wait = pauseAfter(m.ended)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	pause := pauseAfter(m.ended - 1)
+	if m.isFlushedByOthers {
+		pause = longestPause
+	}
+	if m.waited += uploadEvery; m.waited >= pause && m.ledger.endFile() {
+		m.waited = 0
 		m.ended++
 	}
 	return m.send(ctx)
@@ -83,7 +147,8 @@ func pauseAfter(earlier int) time.Duration {
 	return min(pause, longestPause)
 }
 
-// send uploads the closed files that the store lacks, after the tables that their rows name.
+// send uploads the closed files that the store lacks, after the tables that their rows name. m.mu
+// must be held.
 func (m *mirror) send(ctx context.Context) error {
 	names := m.ledger.closedFiles()[m.sent:]
 	if err := m.tables.send(ctx); err != nil {
@@ -100,23 +165,13 @@ func (m *mirror) send(ctx context.Context) error {
 
 // unsent counts the rows in the closed files that the store lacks.
 func (m *mirror) unsent() (rows int) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
 	for _, name := range m.ledger.closedFiles()[m.sent:] {
 		data, _ := os.ReadFile(filepath.Join(m.ledger.dir, name))
 		rows += bytes.Count(data, []byte("\n"))
 	}
 	return rows
-}
-
-// keepStoring calls write periodically. When writes begin to fail, it tells the user the error and
-// its consequence.
-func keepStoring(ctx context.Context, period time.Duration, notify func(string), consequence string, write func() error) *wait.Loop {
-	return wait.Start(wait.Schedule{Period: period}, func(previous error) error {
-		err := write()
-		if err != nil && previous == nil && ctx.Err() == nil {
-			notify(fmt.Sprintf("%v; %s", err, consequence))
-		}
-		return err
-	})
 }
 
 // finalContext returns a context for last writes, which is done signalGrace after ctx is.

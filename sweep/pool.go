@@ -18,6 +18,10 @@ import (
 // regardless of on_error.
 const maxKillRetries = 2
 
+// defaultGrace, with the time for the last writes, is below the 30 s after which Kubernetes and Slurm
+// kill by default.
+const defaultGrace = 15 * time.Second
+
 // joinDelay is how long a point has only one worker, if later points can employ the others. Each
 // worker sets the point up, which may take longer than all its runs.
 const joinDelay = 50 * time.Millisecond
@@ -42,6 +46,8 @@ type Pool struct {
 	tables dataset.Store
 	// checkpoints is nil unless the runs take checkpoints.
 	checkpoints *ledgerCheckpoints
+	// grace is Options.Grace.
+	grace time.Duration
 }
 
 // NewPool returns a pool that runs up to size replications at once, each in the given number of
@@ -57,6 +63,7 @@ func (s *Sweep) newPool(size, regions int, spares *Spares) *Pool {
 		notify:    func(string) {},
 		isBuiltIn: !s.isOwnModel(),
 		costs:     newRunCosts(max(size, 1)),
+		grace:     defaultGrace,
 	}
 	o := workers.Options{
 		Size:        max(size, 1),
@@ -77,6 +84,10 @@ func (s *Sweep) newPool(size, regions int, spares *Spares) *Pool {
 // SetNotify sets the function that receives messages about runs that are stuck or lack memory. It
 // must be called before Run, and notify must be safe for concurrent use.
 func (p *Pool) SetNotify(notify func(message string)) { p.notify = notify }
+
+// SetGrace sets how long a run that is stopped may take to store its checkpoint. It must be called
+// before Run.
+func (p *Pool) SetGrace(grace time.Duration) { p.grace = grace }
 
 // UseWorkerPerRun gives each further run of a user's own model a fresh worker. It can be called at
 // any time.
@@ -102,9 +113,7 @@ func (p *Pool) Run(ctx context.Context, point int, replications []int, done func
 
 // run is Run for the point of a row, from which all rows start.
 func (p *Pool) run(ctx context.Context, like Row, replications []int, done func(Row) error) error {
-	like = like.ofThisBuild()
-	like.Usage.Host = thisHost()
-	like.At = p.sweep.Template.Position(like.Point)
+	like = p.startingRow(like)
 	group, ctx := errgroup.WithContext(ctx)
 	todo := &workers.Pending{Point: like.Point, Replications: replications, OthersAreBusy: p.hasSuccessors(like.Point)}
 	// A worker stays with a point while the point has replications left. Once none are left, run
@@ -140,6 +149,26 @@ func (p *Pool) run(ctx context.Context, like Row, replications []int, done func(
 		})
 	}
 	return group.Wait()
+}
+
+// runInOrder is run on a single worker, which gets all replications at once.
+func (p *Pool) runInOrder(ctx context.Context, like Row, replications []int, done func(Row) error) error {
+	like = p.startingRow(like)
+	select {
+	case w := <-p.workers.Idle():
+		defer w.Release()
+		return p.runBatch(ctx, w, batch{Like: like, Replications: replications}, done)
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// startingRow adds what all rows of a point have in common on this machine.
+func (p *Pool) startingRow(like Row) Row {
+	like = like.ofThisBuild()
+	like.Usage.Host = thisHost()
+	like.At = p.sweep.Template.Position(like.Point)
+	return like
 }
 
 // hasSuccessors reports whether the later points have work for all workers.

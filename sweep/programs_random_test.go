@@ -156,7 +156,7 @@ func (h *editHistory) compare(
 	authors := map[string]bool{}
 	for run := range len(h.design) * randomReplications {
 		point, i := run/randomReplications, run%randomReplications
-		if !h.sweep.owns(part, point, i) {
+		if !(&Drive{Sweep: h.sweep, Part: part}).owns(point, i) {
 			continue
 		}
 		author := program

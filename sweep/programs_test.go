@@ -20,6 +20,7 @@ func buildNamed(digit string) string { return strings.Repeat(digit, 16) }
 // attribute makes all that this build has stored in out the work of the build with the given digit.
 func attribute(t *testing.T, out, digit string) {
 	t.Helper()
+	check(t, os.RemoveAll(filepath.Join(out, crewDir))) // whose names stand for this build too
 	renameBuild(t, out, version.Build(), buildNamed(digit))
 }
 
@@ -176,8 +177,8 @@ func TestPartsOfAnEditedModelGiveItsResults(t *testing.T) {
 			attribute(t, out, "a")
 		}
 		t.Setenv("DICE_EDIT", "yes")
-		if part(0) != nil {
-			t.Errorf("%+v: the first part has merged", c)
+		if isMerged := part(0) != nil; isMerged != c.merge {
+			t.Errorf("%+v: the first part has merged: %t", c, isMerged)
 		}
 		if _, err := os.Stat(filepath.Join(out, "points.csv")); err != nil && c.merge {
 			t.Errorf("%+v: the earlier results are gone", c)

@@ -20,11 +20,12 @@ import (
 	"github.com/simnode/simnode/internal/run/resultstore"
 	"github.com/simnode/simnode/internal/saved/tablestore"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/sweep/internal/claims"
 )
 
 // shared reports whether other processes may work on the sweep in Out, now or after the results
-// are complete: the execution is a part, or the merge that follows one.
-func (e *execution) shared() bool { return e.Part.Of > 0 || e.Merge }
+// are complete: the execution is a part.
+func (e *execution) shared() bool { return e.Part.Of > 0 }
 
 // checkObjects is checkOutput for an object store. It must precede every change of the store.
 func (e *execution) checkObjects(ctx context.Context) error {
@@ -56,7 +57,7 @@ func (e *execution) claim(ctx context.Context) error {
 		return err
 	}
 	for name := range names {
-		if filepath.Ext(name) != resultsSuffix {
+		if suffix := filepath.Ext(name); suffix != resultsSuffix && suffix != claims.EndedSuffix {
 			continue
 		}
 		if err := e.store.Delete(ctx, ledgerDir+"/"+name); err != nil {

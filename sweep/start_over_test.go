@@ -35,24 +35,3 @@ func TestRunsOfAnEarlierDesignStillLackACorrection(t *testing.T) {
 		t.Errorf("got the warnings %q after %+v", result.Warnings, p)
 	}
 }
-
-func TestAPartSaysThatAnotherPartRanADifferentSweep(t *testing.T) {
-	out := t.TempDir()
-	for i, c := range []struct {
-		sweep          string
-		warned, merged bool
-	}{
-		{sweep: "replications: 2"},
-		{sweep: "replications: 4", warned: true},
-		{sweep: "replications: 4", merged: true},
-	} {
-		said := ""
-		o := Options{Out: out, Part: Part{i % 2, 2}, Merge: true, Workers: 1}
-		o.Notify = func(text string) { said += text }
-		result, err := diceSweep(t, c.sweep).Run(t.Context(), o)
-		check(t, err)
-		if strings.Contains(said, "a different scenario") != c.warned || (result != nil) != c.merged {
-			t.Errorf("step %d: merged: %t, said %q", i, result != nil, said)
-		}
-	}
-}

@@ -39,7 +39,7 @@ import (
 //	RULE.outline                   what a Watcher needs to follow that sweep; see outline
 //	inputs/tables/SHA256           a large table or checkpoint that a Spec names; see Parcel
 //	IofN.part                      which sweep part I of N has last worked on
-//	RULE-IofN[-BUILD].done         empty; that part has stored all its rows, even if restarted
+//	RULE-IofN[-BUILD].done         empty; that part has stored all its rows; 0of1 for a crew
 //	RULE[-BUILD].results           empty; any results in the store are of that sweep
 //	results.of                     the name of the .results mark whose sweep has written the results
 //	results.used                   whose rows the results have used, as a turns.Turn; see Prune
@@ -52,24 +52,27 @@ import (
 //	ID-IofN[-BUILD].memory         the runs that were filling the memory of that part; see suspects
 //	ID-POINT-REPLICATION-….checkpoint  a run in progress; see runCheckpoint
 //	tables/HASH.table              a table of a run, which rows name; see dataset.Store
-//	alive/RULE-IofN.beat           heartbeat of whoever runs or merges that share; see crew
-//	alive/RULE-IofN-MACHINE.watch  heartbeat of that part while it waits for the others
+//	ID.scattered                   empty; the fixed shares of that sweep are scattered; see Drive.owns
+//	crew/                          heartbeats, and the claims of parts that merge; see package claims
 //
 // Only a user's own model has turns, results.used, and the builds in brackets.
 //
 // Parts can share a store. Rows of other sweeps are kept, and are reused if those sweeps are run
 // again, or by a sweep of their family that has a point with the same values and seeds.
 const (
-	ledgerDir      = "ledger"
-	sealHeader     = "simnode sweep, sha256 "
-	resultsSuffix  = ".results"
-	usedFile       = "results.used"
-	originSuffix   = ".origin"
-	familySuffix   = ".family"
-	doneSuffix     = ".done"
-	keptSuffix     = ".kept"
-	checkSuffix    = ".check"
-	suspectsSuffix = ".memory"
+	ledgerDir       = "ledger"
+	sealHeader      = "simnode sweep, sha256 "
+	resultsSuffix   = ".results"
+	usedFile        = "results.used"
+	originSuffix    = ".origin"
+	familySuffix    = ".family"
+	doneSuffix      = ".done"
+	keptSuffix      = ".kept"
+	checkSuffix     = ".check"
+	suspectsSuffix  = ".memory"
+	scatteredSuffix = ".scattered"
+	// releasedBeats has the heartbeats of the releases up to 1.4.
+	releasedBeats = "alive/"
 )
 
 // rowsPattern matches the name of a file of rows, with its id, build, I and N.
@@ -94,6 +97,8 @@ type marker struct {
 	// Builds is turns.Turn.Builds, so the first one has started the part. It is nil for a built-in
 	// model, and in the releases up to 1.1.
 	Builds []string `json:"builds,omitempty"`
+	// Claims is set if the part has claimed its runs, and so has no share of its own.
+	Claims bool `json:"claims,omitempty"`
 }
 
 type outputStore struct {
@@ -151,7 +156,7 @@ func openIfUsed(ctx context.Context, where string) (*outputStore, error) {
 // openForWriting opens a store without listing it, and creates it if it is a directory.
 func openForWriting(ctx context.Context, where string) (*outputStore, error) {
 	if !archive.IsURL(where) {
-		if err := os.MkdirAll(filepath.Join(where, aliveDir), 0o777); err != nil {
+		if err := os.MkdirAll(filepath.Join(where, crewDir), 0o777); err != nil {
 			return nil, &record.DirError{Dir: where, Err: err}
 		}
 	}
@@ -287,11 +292,12 @@ func (p *outputStore) finish(ctx context.Context, s *Sweep, part Part) error {
 // clear removes the ledgers of all sweeps.
 func (p *outputStore) clear(ctx context.Context) error {
 	suffixes := []string{".rows", ".sweep", ".part", doneSuffix, resultsSuffix, familySuffix, originSuffix,
-		turns.Suffix, keptSuffix, checkSuffix, suspectsSuffix, beatSuffix, watchSuffix, dataset.Suffix,
+		turns.Suffix, keptSuffix, checkSuffix, suspectsSuffix, scatteredSuffix, dataset.Suffix,
 		checkpointSuffix, unfinishedSuffix, outlineSuffix}
 	var names []string
 	for name := range p.sizes {
-		if name == usedFile || name == writtenFile || strings.HasPrefix(name, parcelDir+"/") || slices.Contains(suffixes, filepath.Ext(name)) {
+		isInFolder := isOfCrew(name) || strings.HasPrefix(name, parcelDir+"/") || strings.HasPrefix(name, releasedBeats)
+		if name == usedFile || name == writtenFile || isInFolder || slices.Contains(suffixes, filepath.Ext(name)) {
 			names = append(names, name)
 		}
 	}

@@ -156,7 +156,7 @@ func (d *Drive) findTables(ctx context.Context, r Row) (files []TableFile, all b
 // dropRowsWithoutTables deletes the rows whose runs must be repeated for their tables.
 func (d *Drive) dropRowsWithoutTables(ctx context.Context, rows map[int]Row) error {
 	for i, r := range rows {
-		if !d.Sweep.owns(d.Part, r.Point, i) {
+		if !d.owns(r.Point, i) {
 			continue
 		}
 		_, all, err := d.findTables(ctx, r)

@@ -16,7 +16,7 @@ import (
 )
 
 //simnode:race
-func TestTheShareOfALostPartIsTakenOver(t *testing.T) {
+func TestTheRunsOfALostPartAreTakenByOthers(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
 	for i, c := range []struct {
@@ -39,25 +39,18 @@ func TestTheShareOfALostPartIsTakenOver(t *testing.T) {
 				return order{Spec: s.Spec, Out: c.scheme + out, Part: Part{i, 3}, LostAfter: time.Second}
 			}
 			lost, open := startHeld(t, part(0), nil)
-			// Part 2 has not started, and may need the place of part 1.
-			first := startChild(t, part(1), nil)
-			if first.succeeds(t); first.said() != "" {
-				t.Fatalf("part 1 did not just end: %s", first.said())
-			}
-			last := startChild(t, part(2), nil)
-			await(t, "part 2 to wait", func() bool { return strings.Contains(last.said(), "is waiting for part 0/3") })
 			check(t, lost.Process.Signal(c.fault))
-			last.succeeds(t, "part 0/3 (or 3/3) has been silent for 1s: taking over", "merging")
+			startChild(t, part(1), nil).succeeds(t, "part 0/3 has been silent for 1s", "merging")
 			sameResults(t, "taken over", out, want)
 
 			if open(); c.fault == syscall.SIGKILL {
 				lost = startChild(t, part(0), nil)
 			}
 			check(t, lost.Process.Signal(syscall.SIGCONT))
-			lost.succeeds(t, "merging")
+			lost.succeeds(t)
 			sameResults(t, "after the part came back", out, want)
-			if exists(out, aliveDir, "*"+beatSuffix) || exists(out, aliveDir, "*"+watchSuffix) || exists(out, ledgerDir, "merge-*") {
-				t.Error("heartbeats or temporary files are left")
+			if exists(out, crewDir, "*.beat") || exists(out, crewDir, "*.claim") || exists(out, ledgerDir, "merge-*") {
+				t.Error("heartbeats, claims or temporary files are left")
 			}
 		})
 	}
@@ -70,24 +63,29 @@ func TestAMergeThatIsLostWithItsLockIsTakenOver(t *testing.T) {
 	lock, err := saved.LockOutput(out)
 	check(t, err)
 	defer lock.Close()
-	merger, open := startHeld(t, order{Spec: s.Spec, Out: out, Part: Part{0, 2}, LostAfter: time.Hour}, nil)
-	// The test beats for part 0, whose own beats are too rare for part 1, until it is to be lost.
-	c := &crew{Sweep: s, Options: Options{Part: Part{0, 2}, LostAfter: time.Second / 2}.withDefaults()}
-	c.store, err = openForWriting(t.Context(), out)
-	check(t, err)
-	endBeat, err := c.beat(t.Context(), c.beatName(c.Part))
-	check(t, err)
-	other := startChild(t, order{Spec: s.Spec, Out: out, Part: Part{1, 2}, LostAfter: 2 * time.Second}, nil)
-	await(t, "part 1 to wait", func() bool { return strings.Contains(other.said(), "is waiting for part 0/2") })
-	open()
+	merger := startChild(t, order{Spec: s.Spec, Out: out, Part: Part{0, 2}, LostAfter: time.Hour}, nil)
 	await(t, "the merge", func() bool { return strings.Contains(merger.said(), "waiting up to") })
 	check(t, merger.Process.Signal(syscall.SIGSTOP))
-	endBeat(false)
-	other.succeeds(t, "taking over", "merging")
+	startChild(t, order{Spec: s.Spec, Out: out, Part: Part{1, 2}, LostAfter: time.Second / 2}, nil).succeeds(t, "has been silent", "merging")
 	sameResults(t, "taken over", out, want)
 
 	// A part that finishes last does not wait for that lock for ever either.
 	check(t, os.Remove(filepath.Join(out, runsFile)))
 	startChild(t, order{Spec: s.Spec, Out: out, Part: Part{1, 2}, LostAfter: time.Second / 2}, nil).succeeds(t, "merging")
 	sameResults(t, "past the lock", out, want)
+}
+
+func TestAPartWarnsOfAnotherSweepInItsOutput(t *testing.T) {
+	tier.Full(t)
+	t.Parallel()
+	out := t.TempDir()
+	var parts []*child
+	for i := range 2 {
+		s := hogSweep(t, "replications: 2", fmt.Sprint("seed=", i))
+		part, _ := startHeld(t, order{Spec: s.Spec, Out: out, Part: Part{i, 2}, LostAfter: time.Second / 5}, nil)
+		parts = append(parts, part)
+	}
+	for _, part := range parts {
+		await(t, "the warning", func() bool { return strings.Contains(part.said(), "does not share its runs with this part") })
+	}
 }

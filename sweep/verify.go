@@ -115,6 +115,14 @@ func (c *checker) checkBuilds(ctx context.Context) error {
 	return nil
 }
 
+// otherBuilds counts the other executables that have rows of the sweep.
+func (c *checker) otherBuilds() int {
+	if c.samples[c.build] != nil {
+		return len(c.samples) - 1
+	}
+	return len(c.samples)
+}
+
 // sampledBuilds returns the builds that have a sample, the preferred first.
 func (c *checker) sampledBuilds() []string {
 	builds := slices.Sorted(maps.Keys(c.samples))

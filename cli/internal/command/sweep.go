@@ -47,7 +47,7 @@ type SweepFlags struct {
 	Replications, workers, regions Count
 	Yes, quiet, asRun              bool
 	part, only, health, lostAfter  string
-	runsCSV, view                  string
+	runsCSV, view, grace           string
 	format                         *Word
 	pinned                         pinnedFork
 	// mayContinue is set if the sweep uses the rows that its output has.
@@ -144,9 +144,10 @@ Exit codes: 0 done, 1 a run failed, 2 bad usage or scenario, 74 the storage of a
 	f.addSpec(flags)
 	f.addMachine(cmd)
 	flags.StringVar(&f.options.Out, "out", "", "output directory or object store `WHERE` (default out/NAME-sweep for NAME.yaml)")
-	flags.StringVar(&f.part, "part", "", "run only share `I/N`, counting from 0 or from 1; sweep merge combines the parts")
-	flags.BoolVar(&f.options.Merge, "merge", false, "with --part: also merge, if all other parts have finished in the same --out")
+	flags.StringVar(&f.part, "part", "", "run as part `I/N`, counting from 0 or from 1; without --merge, it has a fixed share, and sweep merge combines the parts")
+	flags.BoolVar(&f.options.Merge, "merge", false, "with --part: claim runs in an --out that all parts share, and merge them; /N may then be left out")
 	flags.StringVar(&f.lostAfter, "lost-after", "", "with --merge: "+lostAfterUsage)
+	flags.StringVar(&f.grace, "grace", "", "time `T` allowed for the checkpoints of runs after SIGTERM or Ctrl-C (default 15s)")
 	flags.StringVar(&f.health, "health", "", "serve /healthz and /readyz for probes at `HOST:PORT`, over plain HTTP")
 	flags.StringVar(&f.only, "only", "", "run only `POINT:REPLICATION`, in this process, and print its row")
 	flags.StringVar(&f.view, "view", "", "with --only: open that run in the live view instead; --view=`HOST:PORT` chooses its address")
@@ -176,10 +177,14 @@ func (e *Env) sweepFile(cmd *cobra.Command, f *SweepFlags, file string) (err err
 	if flags.Changed("part") {
 		e.life.markBatch()
 		f.options.Part, err = sweep.ParsePart(f.part)
+		if err == nil && !f.options.Merge && !strings.Contains(f.part, "/") {
+			err = usage.Errorf("--part %q: expected I/N such as 2/8, or add --merge if all parts share --out", f.part)
+		}
 	} else if f.options.Merge {
 		err = usage.Errorf("--merge needs --part I/N: a sweep without parts writes its results anyway")
 	}
-	if err = cmp.Or(err, NotEmpty(flags, "health", "lost-after", "runs-csv", "view"), f.ParseLostAfter(), f.CheckRunsCSV()); err != nil {
+	err = cmp.Or(err, NotEmpty(flags, "health", "lost-after", "grace", "runs-csv", "view"))
+	if err = cmp.Or(err, f.ParseLostAfter(), f.parseGrace(), f.CheckRunsCSV()); err != nil {
 		return err
 	}
 	if ctx, err = e.life.beginPart(ctx, f, e.Notify); err != nil {
@@ -221,7 +226,7 @@ func (e *Env) sweepFile(cmd *cobra.Command, f *SweepFlags, file string) (err err
 	return e.runSweep(ctx, s, f, s.Run)
 }
 
-const lostAfterUsage = "take over the share of a part that has been silent for `D` (default 1m)"
+const lostAfterUsage = "take the runs of a part that has been silent for `D` (default 1m)"
 
 // AddForPods adds the flags of a sweep whose parts are pods, which always merge.
 func (f *SweepFlags) AddForPods(flags *pflag.FlagSet) {
@@ -237,13 +242,26 @@ func (f *SweepFlags) ParseLostAfter() error {
 		return nil
 	}
 	if !f.options.Merge {
-		return usage.Errorf("--lost-after needs --part I/N and --merge: only such parts take over from each other")
+		return usage.Errorf("--lost-after needs --part I/N and --merge: only such parts take runs from each other")
 	}
 	d, err := sim.ParseDuration(f.lostAfter)
 	if err != nil || d < sim.Second {
 		return usage.Errorf("--lost-after %q: expected a duration of at least 1s, such as 5m", f.lostAfter)
 	}
 	f.options.LostAfter = time.Duration(d)
+	return nil
+}
+
+// parseGrace checks and applies --grace.
+func (f *SweepFlags) parseGrace() error {
+	if f.grace == "" {
+		return nil
+	}
+	d, err := sim.ParseDuration(f.grace)
+	if err != nil || d < sim.Millisecond {
+		return usage.Errorf("--grace %q: expected a duration of at least 1ms, such as 30s", f.grace)
+	}
+	f.options.Grace = time.Duration(d)
 	return nil
 }
 
@@ -362,8 +380,11 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 		return err
 	case result == nil && f.format.Text == "json":
 		return e.PrintJSON(map[string]any{"part": o.Part, "runs": last.Done, "reused": last.Reused, "failed": last.Failed})
+	case result == nil && last.IsMerged:
+		return e.Printf("part %v is done: %s, %d failed; the sweep is complete, and its results are in %s\n",
+			o.Part, runs, last.Failed, archive.Shown(o.Out))
 	case result == nil && o.Merge:
-		return e.Printf("part %v is done: %s, %d failed; the part that finishes last merges\n", o.Part, runs, last.Failed)
+		return e.Printf("part %v is done: %s, %d failed; other parts have the remaining runs, and merge\n", o.Part, runs, last.Failed)
 	case result == nil:
 		return e.Printf("part %v is done: %s, %d failed; when all parts are done, use %s sweep merge %s\n",
 			o.Part, runs, last.Failed, e.Program, usage.Quote(o.Out))
@@ -446,6 +467,9 @@ of a single machine. If the requested precision needs more runs than the parts h
 			return stoppedOr(cmd.Context(), err, "before the merge")
 		}
 		defer parts.Close()
+		if parts.HaveClaimed && len(parts.Unfinished) > 0 && !complete {
+			return usage.Errorf("the parts are unfinished: start any of them again, or add --complete to run the rest here")
+		}
 		if old := parts.Outdated; len(old) > 0 && !complete {
 			return usage.Errorf("%d of %d parts, such as %v, ran with a different scenario, input file, seed, sweep setting "+
 				"or default of the model than the part that started last: run all parts with the same ones, or add "+

@@ -173,6 +173,16 @@ func await(saved <-chan struct{}) {
 	}
 }
 
+// Job returns Record.Job.
+func (a *Attempt) Job() string {
+	if a == nil {
+		return ""
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.record.Job
+}
+
 // SetWaiting says whether the process has no work. It does not wait for the store.
 func (a *Attempt) SetWaiting(waiting bool) {
 	a.update(func(r *Record) bool {

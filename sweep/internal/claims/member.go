@@ -3,17 +3,22 @@ package claims
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 const (
 	// beatsUntilLost is how many beats fit into Member.LostAfter.
 	beatsUntilLost = 4
+	// firstBeat spares a short sweep without claims all writes of a heartbeat.
+	firstBeat = time.Second
 	// leastBeatSize has room for a Member.
 	leastBeatSize = 1024
 )
@@ -22,7 +27,7 @@ const (
 type Member struct {
 	// Rule is that of its sweep.
 	Rule string `json:"rule"`
-	// Part is "I/N", or "" for a whole sweep.
+	// Part is "I/N" or "I", or "" for a whole sweep.
 	Part    string `json:"part"`
 	Host    string `json:"host"`
 	Workers int    `json:"workers"`
@@ -46,13 +51,10 @@ type Heartbeat struct {
 	count  int
 }
 
-// NewHeartbeat returns a heartbeat that has not beaten. Its methods are for one goroutine at a time.
+// NewHeartbeat returns a heartbeat that has not beaten.
 func NewHeartbeat(store Store, name string, m Member) *Heartbeat {
-	return &Heartbeat{store: store, name: name + beatSuffix, member: m, count: rand.N(sizes)}
+	return &Heartbeat{store: store, name: name + BeatSuffix, member: m, count: rand.N(sizes)}
 }
-
-// Period returns the time from one beat to the next.
-func (h *Heartbeat) Period() time.Duration { return beatPeriod(h.member.LostAfter) }
 
 func beatPeriod(lostAfter time.Duration) time.Duration {
 	return max(lostAfter/beatsUntilLost, time.Millisecond)
@@ -70,12 +72,33 @@ func (h *Heartbeat) Beat(ctx context.Context, runs int) error {
 	return h.store.Put(ctx, h.name, padded(text, leastBeatSize+h.count))
 }
 
-// Remove removes the file, if there has been a beat.
-func (h *Heartbeat) Remove(ctx context.Context) error {
+// Keep beats until end is called, which removes the file if asked to. It goes on after ctx is done,
+// while runs store their checkpoints.
+func (h *Heartbeat) Keep(
+	ctx context.Context, runs func() int, notify func(string),
+) (end func(_ context.Context, removes bool)) {
+	period := beatPeriod(h.member.LostAfter)
+	pause := period
 	if h.member.At.IsZero() {
-		return nil
+		pause = min(pause, firstBeat)
 	}
-	return h.store.Delete(ctx, h.name)
+	stop := wait.Beside(context.WithoutCancel(ctx), func(ctx context.Context) {
+		var previous error
+		for ; wait.Sleep(ctx, pause) == nil; pause = period {
+			err := h.Beat(ctx, runs())
+			if err != nil && previous == nil && ctx.Err() == nil {
+				notify(fmt.Sprintf("%v; others may take this process for lost", err))
+			}
+			previous = err
+		}
+	})
+	return func(ctx context.Context, removes bool) {
+		if stop(); removes && !h.member.At.IsZero() {
+			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastWrites)
+			defer cancel()
+			_ = h.store.Delete(ctx, h.name) // A silent file only costs the others a wait.
+		}
+	}
 }
 
 // Members returns what the heartbeats in a store say, the oldest process first. That includes lost
@@ -86,7 +109,7 @@ func Members(ctx context.Context, store Store) (all []Member, _ error) {
 		return nil, err
 	}
 	names := slices.DeleteFunc(slices.Collect(maps.Keys(listed)), func(name string) bool {
-		return !strings.HasSuffix(name, beatSuffix)
+		return !strings.HasSuffix(name, BeatSuffix)
 	})
 	var mu sync.Mutex
 	err = forEach(ctx, names, func(ctx context.Context, name string) error {

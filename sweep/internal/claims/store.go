@@ -32,11 +32,12 @@ import (
 )
 
 const (
-	beatSuffix  = ".beat"
 	claimSuffix = ".claim"
 	roundSuffix = ".round"
 	ranSuffix   = ".ran"
 	freedSuffix = ".freed"
+	// BeatSuffix ends the name of a heartbeat.
+	BeatSuffix = ".beat"
 	// EndedSuffix ends the name of the file which says that a crew has written its results. Whoever
 	// replaces those results must remove it.
 	EndedSuffix = ".ended"

@@ -21,13 +21,8 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 )
 
-const (
-	// CheckpointGrace is how long after a signal a run may take to store its checkpoint. With the
-	// grace for the last rows, it is below the 30 s after which Kubernetes and Slurm kill.
-	CheckpointGrace = 15 * time.Second
-	// maxLogLine is how many bytes are kept of a line on standard error.
-	maxLogLine = 2000
-)
+// maxLogLine is how many bytes are kept of a line on standard error.
+const maxLogLine = 2000
 
 // Process is a worker process.
 type Process struct {
@@ -102,9 +97,9 @@ type Run interface {
 	SendBatch(to io.Writer) (runs int, err error)
 	// TakeNote gets each other line of output that precedes the reply. ctx outlasts a stop.
 	TakeNote(ctx context.Context, line []byte)
-	// BeginStop is called from another goroutine when the run is stopped. It reports whether the
-	// process will take a checkpoint and exit if its input is closed.
-	BeginStop() bool
+	// BeginStop is called from another goroutine when the run is stopped for a cause. It returns the
+	// time in which the process will take a checkpoint and exit if its input is closed, or 0.
+	BeginStop(cause error) time.Duration
 }
 
 // Perform returns the reply to a run. It sends the run's batch, unless the process is already
@@ -187,9 +182,9 @@ func (p *Process) takeStuckNote(line []byte) {
 
 // interrupt ends a run whose context is done. A run that can take a checkpoint gets time for that.
 func (p *Process) interrupt(ctx context.Context, run Run) {
-	if !errors.Is(context.Cause(ctx), ErrTimeout) && run.BeginStop() {
+	if grace := run.BeginStop(context.Cause(ctx)); grace > 0 {
 		_ = p.in.Close()
-		_ = wait.Sleep(p.storing, CheckpointGrace)
+		_ = wait.Sleep(p.storing, grace)
 	}
 	p.kill()
 }
