@@ -193,8 +193,8 @@ func (o *Original) originOf(r Results) origin {
 	}
 	now := origin{ModelVersion: o.origin.ModelVersion, From: filepath.ToSlash(o.command.From)}
 	if !o.command.IsRemote {
-		now.Program = version.Program()
-		now.Builds = []string{version.Build()}
+		now.Program = version.SharedProgram()
+		now.Builds = version.ThisOrigin().Builds
 	}
 	return now
 }
