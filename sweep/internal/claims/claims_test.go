@@ -112,11 +112,15 @@ func TestAFewDearPointsAreSpreadWhereverTheyStand(t *testing.T) {
 //simnode:race
 func TestTheDearestPointsComeFirstOnceTheirCostIsKnown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		const points, each = 6, 4
+		const points, each = 6, 6
 		w := newWorld(1, func(r run) time.Duration { return time.Minute << (r.point * 5 % points) }, grid(points, 0, each))
 		w.start(t, 0, 1, 1)
 		w.parts.Wait()
-		if !slices.IsSortedFunc(w.begun[points:], func(a, b run) int { return int(w.cost(b) - w.cost(a)) }) {
+		unknown, first := map[int]bool{0: true, 1: true, 2: true, 3: true, 4: true, 5: true}, 0
+		for ; len(unknown) > 0; first++ {
+			delete(unknown, w.begun[first].point)
+		}
+		if first > 2*points || !slices.IsSortedFunc(w.begun[first:], func(a, b run) int { return int(w.cost(b) - w.cost(a)) }) {
 			t.Error(w.begun)
 		}
 	})

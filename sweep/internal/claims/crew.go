@@ -101,6 +101,10 @@ type Crew struct {
 	// spent has the claims whose runs this part has marked, with the time of that.
 	spent     map[string]time.Time
 	hasWorked bool
+	// losses counts the claims that others have been first to make, since the last success.
+	losses int
+	// taken and expected sum up the times of its finished runs whose cost was known before.
+	taken, expected time.Duration
 	// preparedFreed and overdueFreed are the sizes of the .freed file that prepare and freeOverdue have
 	// last seen.
 	preparedFreed, overdueFreed int64
@@ -186,7 +190,6 @@ func (c *Crew) Lead(ctx context.Context, r Round, w Worker) error {
 		return err
 	}
 	c.line = newLine(c.led, r)
-	c.looked = time.Time{}
 	c.idleSince = time.Now()
 	_, err = c.work(ctx, w)
 	return err

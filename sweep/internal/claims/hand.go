@@ -53,6 +53,8 @@ type batch struct {
 	finished stretches
 	// wall is the sum of the times of the finished runs.
 	wall time.Duration
+	// expected is the cost of a run as it was known before, or 0.
+	expected time.Duration
 	// isInterrupted is set if a run was begun and has no row.
 	isInterrupted bool
 }

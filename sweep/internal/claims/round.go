@@ -45,6 +45,8 @@ type Round struct {
 type line struct {
 	id string
 	Round
+	// seen is when the part has learnt of the round.
+	seen time.Time
 	// starts has the position of each span, and then the end of the line.
 	starts   []int
 	sections []section
@@ -67,7 +69,7 @@ type section struct {
 }
 
 func newLine(id string, r Round) *line {
-	l := &line{id: id, Round: r, starts: []int{0}}
+	l := &line{id: id, Round: r, seen: time.Now(), starts: []int{0}}
 	var points []int // the position at which each begins
 	for i, s := range r.Runs {
 		if i == 0 || s.Point != r.Runs[i-1].Point {

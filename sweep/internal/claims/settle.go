@@ -19,7 +19,13 @@ const lingering = 30 * time.Second
 // first, then the marks, and then the claims, so that no listing shows finished runs as free. After
 // an error, the next call goes on.
 func (c *Crew) settle(ctx context.Context, h *hand, dueBefore time.Time) error {
-	c.unsettled = append(c.unsettled, h.detach(dueBefore)...)
+	for _, s := range h.detach(dueBefore) {
+		c.unsettled = append(c.unsettled, s)
+		if s.expected > 0 {
+			c.taken += s.wall
+			c.expected += s.expected * time.Duration(s.finished.size())
+		}
+	}
 	if len(c.unsettled) == 0 {
 		return nil
 	}

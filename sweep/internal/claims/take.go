@@ -13,9 +13,11 @@ import (
 const (
 	// shortestBatch keeps the requests of a batch a small share of its time.
 	shortestBatch = 500 * time.Millisecond
-	// A batch is no longer than the part is old, within firstBatch and longestBatch. That bounds the
-	// work that is lost with a part, and the wait for the first rows.
-	firstBatch   = 5 * time.Second
+	// finestShare is the reciprocal of the share of a round's time below which batches do not shrink.
+	finestShare = 40
+	// A batch takes at most twice as long as the part is old, within firstBatch and longestBatch. That
+	// bounds the work that is lost with a part, and the wait for the first rows.
+	firstBatch   = 10 * time.Second
 	longestBatch = 10 * time.Minute
 	// mostRuns bounds the size of a claim's file.
 	mostRuns = 1 << 16
@@ -70,7 +72,7 @@ func (c *Crew) offers() (all []offer) {
 // take claims batches until no lane is idle, or the board has no free runs left.
 func (c *Crew) take(ctx context.Context, h *hand) error {
 	lostAt := map[int]bool{}
-	for h.idleLanes() > 0 {
+	for h.idleLanes() > 0 && len(lostAt) < patientLosses { // By then the board is stale.
 		h.tellCosts()
 		all := c.offers()
 		open := slices.DeleteFunc(slices.Clone(all), func(o offer) bool { return lostAt[o.from] })
@@ -80,9 +82,9 @@ func (c *Crew) take(ctx context.Context, h *hand) error {
 		if isStale, err := c.prepare(ctx, h); err != nil || isStale {
 			return err
 		}
-		o := c.choose(open, len(lostAt))
+		o := c.choose(open)
 		runs, limit := c.sizeBatch(all, o, h.idleLanes())
-		b := &batch{line: c.line, stretch: stretch{o.gap.from, o.gap.from + runs}}
+		b := &batch{line: c.line, stretch: stretch{o.gap.from, o.gap.from + runs}, expected: o.cost}
 		name := c.claimFile(b.line, b.stretch)
 		isCreated, err := c.Store.Create(ctx, name, claimContent(c.name, runs))
 		if err != nil {
@@ -92,10 +94,12 @@ func (c *Crew) take(ctx context.Context, h *hand) error {
 		c.idleSince = time.Now()
 		if !isCreated {
 			lostAt[o.from] = true
+			c.losses++
 			continue
 		}
 		c.board.claims[name] = b.stretch
 		c.hasWorked = true
+		c.losses = 0
 		b.due = time.Now().Add(limit)
 		h.add(b)
 	}
@@ -119,19 +123,19 @@ func (c *Crew) prepare(ctx context.Context, h *hand) (isStale bool, _ error) {
 }
 
 // choose picks one of the most urgent offers.
-func (c *Crew) choose(offers []offer, losses int) offer {
-	if losses <= patientLosses {
+func (c *Crew) choose(offers []offer) offer {
+	if c.losses <= patientLosses {
 		most := slices.MaxFunc(offers, func(a, b offer) int { return a.urgency() - b.urgency() }).urgency()
 		offers = slices.DeleteFunc(offers, func(o offer) bool { return o.urgency() < most })
 	}
-	if !c.hasWorked && losses == 0 { // Parts that start together see the same offers.
+	if !c.hasWorked && c.losses == 0 { // Parts that start together see the same offers.
 		return offers[c.Index%len(offers)]
 	}
 	return offers[rand.N(len(offers))]
 }
 
 // sizeBatch returns the number of runs in a batch from the chosen offer, and the time after which
-// it gives back those that it has not begun. It takes all parts to be like this one.
+// it gives back those that it has not begun. It takes all parts to have as many workers as this one.
 func (c *Crew) sizeBatch(all []offer, chosen offer, idleLanes int) (runs int, limit time.Duration) {
 	usual := c.line.usualCost()
 	if usual == 0 {
@@ -147,14 +151,18 @@ func (c *Crew) sizeBatch(all []offer, chosen offer, idleLanes int) (runs int, li
 	for _, o := range all {
 		left += float64(o.free) * seconds(o)
 	}
-	longest := min(max(time.Since(c.joined), firstBatch), longestBatch)
-	share := min(max(left/float64(2*c.Size()), shortestBatch.Seconds()), longest.Seconds())
-	runs = int(min(share/seconds(chosen), mostRuns))
+	longest := min(max(2*time.Since(c.joined), firstBatch), longestBatch)
+	shortest := max(time.Since(c.line.seen)/finestShare, shortestBatch)
+	share := min(max(left/float64(2*c.Size()), shortest.Seconds()), longest.Seconds())
+	runs = int(min(share/seconds(chosen)/c.slowness(), mostRuns))
 	if rest := chosen.gap.size() - runs; rest < runs/2 { // It is not worth a claim of its own.
 		runs += rest
 	}
 	return min(max(runs, idleLanes), chosen.gap.size()), time.Duration(2 * share * float64(time.Second))
 }
+
+// slowness returns how many times as long as expected this part has taken, and at least 1.
+func (c *Crew) slowness() float64 { return max(c.taken.Seconds()/max(c.expected, 1).Seconds(), 1) }
 
 // usualCost returns the mean of the known costs, or 0.
 func (l *line) usualCost() time.Duration {
