@@ -1,5 +1,5 @@
 #!/bin/bash
-# Runs a sweep under Slurm, with one part for each task of a job array. See docs/guides/slurm.md.
+# Runs a sweep under Slurm, with one part for each task of a job array. A further array adds parts. See docs/guides/slurm.md.
 #
 #   sbatch --array 1-50 --cpus-per-task 8 --time 1:00:00 sweep.sbatch DIR SCENARIO [flags of sweep]
 #

@@ -69,7 +69,7 @@ func TestFiguresOfSixtyFourParts(t *testing.T) {
 		{"10 ms, one point", 1, 1_000_000, every(10 * time.Millisecond), 1, 0, 1.1, 0.01},
 		{"10 ms, 1,000 points", 1000, 1000, every(10 * time.Millisecond), 1, 0, 1.1, 0.01},
 		{"100 ms, 8 workers", 1, 1_000_000, every(100 * time.Millisecond), 8, 0, 1.1, 0.01},
-		{"100 ms", 1, 1_000_000, every(100 * time.Millisecond), 1, 0, 1.1, 0.03},
+		{"100 ms", 1, 1_000_000, every(100 * time.Millisecond), 1, 0, 1.1, 0.02},
 	} {
 		inBubble(t, c.name, func(t *testing.T) {
 			w := newWorld(c.workers, c.cost, grid(c.points, 0, c.each))

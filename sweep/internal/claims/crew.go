@@ -103,8 +103,8 @@ type Crew struct {
 	hasWorked bool
 	// losses counts the claims that others have been first to make, since the last success.
 	losses int
-	// taken and expected sum up the times of its finished runs whose cost was known before.
-	taken, expected time.Duration
+	// slowness is how many times as long as others it has taken for its latest runs, or 0.
+	slowness float64
 	// preparedFreed and overdueFreed are the sizes of the .freed file that prepare and freeOverdue have
 	// last seen.
 	preparedFreed, overdueFreed int64

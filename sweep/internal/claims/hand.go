@@ -53,8 +53,6 @@ type batch struct {
 	finished stretches
 	// wall is the sum of the times of the finished runs.
 	wall time.Duration
-	// expected is the cost of a run as it was known before, or 0.
-	expected time.Duration
 	// isInterrupted is set if a run was begun and has no row.
 	isInterrupted bool
 }
@@ -114,13 +112,13 @@ func (h *hand) unmarked() (n int) {
 	return n
 }
 
-// tellCosts passes what the batches have found to their sections.
-func (h *hand) tellCosts() {
+// tellCosts passes on what the runs of each batch have cost.
+func (h *hand) tellCosts(to func(*group, time.Duration)) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for _, b := range h.batches {
 		if len(b.finished) > 0 {
-			b.line.sectionAt(b.from).cost = b.cost()
+			to(b.line.sectionAt(b.from).group, b.cost())
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package claims
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -19,13 +20,7 @@ const lingering = 30 * time.Second
 // first, then the marks, and then the claims, so that no listing shows finished runs as free. After
 // an error, the next call goes on.
 func (c *Crew) settle(ctx context.Context, h *hand, dueBefore time.Time) error {
-	for _, s := range h.detach(dueBefore) {
-		c.unsettled = append(c.unsettled, s)
-		if s.expected > 0 {
-			c.taken += s.wall
-			c.expected += s.expected * time.Duration(s.finished.size())
-		}
-	}
+	c.unsettled = append(c.unsettled, h.detach(dueBefore)...)
 	if len(c.unsettled) == 0 {
 		return nil
 	}
@@ -124,7 +119,7 @@ func (c *Crew) putMark(ctx context.Context, m mark) error {
 	c.board.marks[name] = joined
 	c.board.sizes[name] = 0
 	c.line.ran = union(c.line.ran, []stretch{joined.stretch})
-	within.cost = joined.cost
+	within.cost = cmp.Or(within.cost, joined.cost)
 	return c.remove(ctx, slices.DeleteFunc(replaced, func(other string) bool { return other == name })...)
 }
 

@@ -1,6 +1,7 @@
 package claims
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"math/bits"
@@ -73,7 +74,7 @@ func (c *Crew) offers() (all []offer) {
 func (c *Crew) take(ctx context.Context, h *hand) error {
 	lostAt := map[int]bool{}
 	for h.idleLanes() > 0 && len(lostAt) < patientLosses { // By then the board is stale.
-		h.tellCosts()
+		h.tellCosts(c.learnCost)
 		all := c.offers()
 		open := slices.DeleteFunc(slices.Clone(all), func(o offer) bool { return lostAt[o.from] })
 		if len(open) == 0 {
@@ -84,7 +85,7 @@ func (c *Crew) take(ctx context.Context, h *hand) error {
 		}
 		o := c.choose(open)
 		runs, limit := c.sizeBatch(all, o, h.idleLanes())
-		b := &batch{line: c.line, stretch: stretch{o.gap.from, o.gap.from + runs}, expected: o.cost}
+		b := &batch{line: c.line, stretch: stretch{o.gap.from, o.gap.from + runs}}
 		name := c.claimFile(b.line, b.stretch)
 		isCreated, err := c.Store.Create(ctx, name, claimContent(c.name, runs))
 		if err != nil {
@@ -154,15 +155,18 @@ func (c *Crew) sizeBatch(all []offer, chosen offer, idleLanes int) (runs int, li
 	longest := min(max(2*time.Since(c.joined), firstBatch), longestBatch)
 	shortest := max(time.Since(c.line.seen)/finestShare, shortestBatch)
 	share := min(max(left/float64(2*c.Size()), shortest.Seconds()), longest.Seconds())
-	runs = int(min(share/seconds(chosen)/c.slowness(), mostRuns))
+	runs = int(min(share/seconds(chosen)/max(c.slowness, 1), mostRuns))
 	if rest := chosen.gap.size() - runs; rest < runs/2 { // It is not worth a claim of its own.
 		runs += rest
 	}
 	return min(max(runs, idleLanes), chosen.gap.size()), time.Duration(2 * share * float64(time.Second))
 }
 
-// slowness returns how many times as long as expected this part has taken, and at least 1.
-func (c *Crew) slowness() float64 { return max(c.taken.Seconds()/max(c.expected, 1).Seconds(), 1) }
+// learnCost takes note of the cost of runs that this part has finished.
+func (c *Crew) learnCost(g *group, cost time.Duration) {
+	g.cost = cmp.Or(g.cost, cost)
+	c.slowness = cost.Seconds() / g.cost.Seconds()
+}
 
 // usualCost returns the mean of the known costs, or 0.
 func (l *line) usualCost() time.Duration {
