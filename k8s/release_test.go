@@ -118,7 +118,7 @@ func TestCommandLines(t *testing.T) {
 		"run-everything": "node --job=/scenario/town.simnode --end=6 h --out=/store/team/town/results --regions=1024 --seed=18446744073709551615" +
 			" --balance=every=30s --keep=5 --keep-every=1000000 --pace=0.5 --record=raw --sync=conservative --checkpoint-every=1m --checkpoint-every-sim=1 h --expect=100" +
 			node + " --grace=100s --archive=/store/team/town/checkpoints" + keys + " --workers=8",
-		"sweep-s3": "sweep s3://inputs/queue.simnode?region=eu-west-1 --part=$(JOB_COMPLETION_INDEX)/200 --merge --out=s3://bucket/sim/results" +
+		"sweep-s3": "sweep s3://inputs/queue.simnode?region=eu-west-1 --part=$(JOB_COMPLETION_INDEX) --merge --grace=30s --out=s3://bucket/sim/results" +
 			" --seed=7 --replications=1000000 --vary=params.servers=1,2,3 --yes=true --workers=2",
 		"cluster":         "node --expect=3" + node + " --grace=30s" + keys,
 		"cluster-archive": "node --expect=3" + node + " --grace=30s --archive=/store/sim/checkpoints --insecure",

@@ -1,6 +1,6 @@
 # What the release is:
 #   run      one long run on several pods (an Indexed Job), which survives the loss of any of them
-#   sweep    many runs, divided among pods (an Indexed Job); the part that finishes last merges the results
+#   sweep    many runs, which pods (an Indexed Job) take in batches; one of them merges the results
 #   cluster  a standing cluster (a StatefulSet) that takes jobs from "simnode submit"
 shape: run
 
@@ -35,7 +35,8 @@ ranks: 3
 workers: 0
 # Regions of a run, or of each run of a sweep. 0 lets simnode choose.
 regions: 0
-# Time for a final checkpoint when a pod is asked to stop. Kubernetes waits 15 seconds longer before it kills the pod.
+# Time for final checkpoints when a pod is asked to stop; a sweep first stores its finished runs. Kubernetes waits
+# 15 seconds longer before it kills the pod.
 graceSeconds: 30
 
 # What a run or a sweep simulates. Set one of builtin, text, packed and location.
@@ -79,7 +80,8 @@ run:
 
 # For shape sweep.
 sweep:
-  # Number of parts that the runs are divided into: the completions of the Job.
+  # Number of parts that share the work: the completions of the Job. While the sweep runs, it can be raised if
+  # parallelism is 0. Do not lower it then, or the Job may end before the sweep does.
   parts: 4
   # Number of parts that run at once; 0 means all. It can be changed while the sweep runs.
   parallelism: 0
@@ -104,7 +106,8 @@ cluster:
 job:
   # Create the Job suspended, or suspend it. A run takes a checkpoint, and continues from there when resumed.
   suspend: false
-  # How often one rank or part may crash or be killed for lack of memory before the Job fails; evictions do not count.
+  # How often one rank or part may crash or be killed for lack of memory; evictions do not count. Then a run fails, and a
+  # sweep goes on without that part.
   backoffLimitPerIndex: 4
   # Time after which the Job is marked as failed, and after which a finished Job is deleted. null means never.
   activeDeadlineSeconds: null

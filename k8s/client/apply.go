@@ -22,8 +22,8 @@ import (
 
 const (
 	fieldManager = "simnode"
-	// identityAnnotation holds a hash of a Job's pod template and completions. The server adds
-	// defaults to the Job itself, so the Job cannot be compared with a rendering.
+	// identityAnnotation holds a hash of a Job's pod template and of a run's completions. The server
+	// adds defaults to the Job itself, so the Job cannot be compared with a rendering.
 	identityAnnotation = "simnode.io/identity"
 )
 
@@ -40,7 +40,7 @@ const (
 )
 
 // Apply starts the job of a release, given its objects with the Job last. If the same job already
-// exists, Apply only continues it, enlarges its claim and, if resize is set, updates its
+// exists, Apply only continues it, enlarges its claim, adds parts and, if resize is set, updates its
 // parallelism. A different job with the same name is a usage error. upload may be nil.
 //
 // The Job owns all other objects except the claim, so they are deleted with it.
@@ -211,7 +211,11 @@ func (c *Client) provideClaim(ctx context.Context, job *batchJob, objects []unst
 // the server would report as an internal error.
 func identify(o unstructured.Unstructured) (*batchJob, error) {
 	spec, _ := o.Object["spec"].(map[string]any)
-	data, err := json.Marshal([]any{withoutOwnFacts(spec["template"]), spec["completions"]})
+	fixed := []any{withoutOwnFacts(spec["template"])}
+	if o.GetLabels()[componentLabel] != "sweep" {
+		fixed = append(fixed, spec["completions"])
+	}
+	data, err := json.Marshal(fixed)
 	if err == nil {
 		err = unstructured.SetNestedField(o.Object, stored.Hash(data), "metadata", "annotations", identityAnnotation)
 	}
@@ -259,7 +263,7 @@ func (c *Client) attach(ctx context.Context, old, job *batchJob, others []unstru
 	case identity == "":
 		return 0, usage.Errorf("job %s in namespace %s (%s) was not started by k8s run: inspect it with k8s status and k8s results, "+
 			"or choose another --name", job.Name, c.Namespace, state)
-	case identity != identityOf(job):
+	case identity != identityOf(job) || !canResize(old, job):
 		return 0, usage.Errorf("job %s in namespace %s (%s) has a different scenario or different settings, "+
 			"and a job cannot be changed: "+
 			"choose another --name, or remove it with k8s stop %[1]s --delete -n %[2]s", job.Name, c.Namespace, state)
@@ -275,6 +279,13 @@ func (c *Client) attach(ctx context.Context, old, job *batchJob, others []unstru
 	if resize && count(old.Spec.Parallelism) != count(job.Spec.Parallelism) {
 		changes["parallelism"] = job.Spec.Parallelism
 	}
+	was, now := count(old.Spec.Completions), count(job.Spec.Completions)
+	if was != now {
+		changes["completions"] = now
+		changes["parallelism"] = now
+		changes["maxFailedIndexes"] = job.Spec.MaxFailedIndexes
+		c.notify(fmt.Sprintf("job %s grows from %d to %d parts", job.Name, was, now))
+	}
 	if suspended(old) && !suspended(job) && state != Queued {
 		outcome, changes["suspend"] = Continued, false
 	}
@@ -282,4 +293,13 @@ func (c *Client) attach(ctx context.Context, old, job *batchJob, others []unstru
 		return outcome, nil
 	}
 	return outcome, c.patchJob(ctx, job.Name, changes)
+}
+
+// canResize reports whether a Job has the completions of next, or can get them while its pods run.
+// Kubernetes changes the completions only to the parallelism, and Kueue would queue the Job again.
+// A Job never shrinks, since the parts that stay may all have left the work to the others.
+func canResize(old, next *batchJob) bool {
+	was, now := count(old.Spec.Completions), count(next.Spec.Completions)
+	canGrow := now == count(next.Spec.Parallelism) && old.Labels[queueLabel] == ""
+	return now == was || (now > was && canGrow)
 }

@@ -196,13 +196,13 @@ func TestStorageValuesAreAppliedOrRefused(t *testing.T) {
 	}
 }
 
-// The hashes are those of the releases, whose pods are not told their address.
-func TestJobsOfOlderChartsKeepTheirIdentity(t *testing.T) {
+// The hashes are those of the releases, whose pods are not told their address. The parts of a sweep
+// now get other arguments, so its Job is replaced.
+func TestRunsOfOlderChartsKeepTheirIdentity(t *testing.T) {
 	s := newServer(t)
 	for value, want := range map[string]string{
 		"ranks=2":                "651fab1a52bc60bdf75f6fb881e955515d8af86d5ebfcc38a077387c67b07993",
 		"security.enabled=false": "ed75fe3b103812d337d8edeba5bdf875121967529d887bb9d9b06275b19f227d",
-		"shape=sweep":            "bff38cfd80bcf2243208741036ab6422eb98ed44a40f19bb1f6a9e873d8c47eb",
 	} {
 		objects := s.release(value)
 		job, err := identify(unstructured.Unstructured{Object: objects[len(objects)-1]})

@@ -105,7 +105,7 @@ func (j *Job) serves(job *batchJob) bool {
 		return false
 	}
 	return j.State != Failed && j.object.DeletionTimestamp == nil &&
-		identityOf(j.object) == identityOf(job) && len(changedLimits(j.object, job)) == 0
+		identityOf(j.object) == identityOf(job) && canResize(j.object, job) && len(changedLimits(j.object, job)) == 0
 }
 
 // checkReplacement refuses a release that could not be created, while the study is untouched. old

@@ -270,6 +270,27 @@ func TestSweepGrowsAndGivesWayOnlyWhenItRests(t *testing.T) {
 	s.arrives(other, Created, "with a new sweep: seed was 1 and is now 2")
 }
 
+func TestPartsAreAddedWithoutEndingThePods(t *testing.T) {
+	s := newServer(t)
+	s.arrives(request{values: "shape=sweep; sweep.parallelism=2"}, Created, "")
+	s.run()
+	s.forget()
+	six := request{values: "shape=sweep; sweep.parts=6"}
+	s.arrives(six, Attached, "job town grows from 4 to 6 parts")
+	s.arrives(six, Attached, "")
+	s.wrote("PATCH jobs/town")
+	job, err := s.job(t.Context(), "town")
+	must(t, err)
+	got := []int{count(job.Spec.Completions), count(job.Spec.Parallelism), count(job.Spec.MaxFailedIndexes)}
+	if !slices.Equal(got, []int{6, 6, 5}) {
+		t.Errorf("the completions, the parallelism and the limit of failed parts are %v", got)
+	}
+	s.arrives(request{values: "shape=sweep; sweep.parts=5"}, Created, "--parts was 6 and is now 5")
+	s.arrives(request{values: "shape=sweep; sweep.parts=9; sweep.parallelism=7"}, Created, "--parts was 5 and is now 9")
+	s.arrives(request{values: "shape=sweep; queueName=q"}, Created, "")
+	s.arrives(request{values: "shape=sweep; queueName=q; sweep.parts=5"}, Created, "--parts was 4 and is now 5")
+}
+
 func TestSweepOfForksIsIdentifiedByItsCheckpoint(t *testing.T) {
 	s := newServer(t)
 	fork := func(from, id string) request {

@@ -35,7 +35,7 @@ var progressPattern = regexp.MustCompile(`^(\d+ %  |[\d,]+ runs, |(job-\d+|the r
 
 // progressOf returns a progress line of a pod as a line about its job, whose pods are units.
 func progressOf(unit string, p Pod, line string) string {
-	if unit == "part" { // a part counts only its own runs
+	if unit == "part" { // a part's view may lag behind the ledger
 		return fmt.Sprintf("part %d: %s", p.Rank, line)
 	}
 	return line

@@ -43,7 +43,7 @@ func reachingPods(inputs string) map[string][]string {
 			"--agents=none > --set=record.agents=none", "--agent-sample=1% > --set=record.agent_sample=1%",
 		}),
 		"sweep": slices.Concat(both, []string{
-			"--replications=3", "--vary=params.carts=1,2", "--yes", "--lost-after=5m",
+			"--replications=3", "--vary=params.carts=1,2", "--yes", "--lost-after=5m", "--grace=7s",
 		}),
 	}
 }

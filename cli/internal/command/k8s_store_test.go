@@ -57,3 +57,23 @@ func TestK8sStoreCommandsInAPod(t *testing.T) {
 		t.Errorf("left: %v", left)
 	}
 }
+
+func TestK8sStoreReadsAnUnfinishedSweep(t *testing.T) {
+	file, out := probeFile(t, "")
+	ask := func(code int, want string, args ...string) {
+		t.Helper()
+		r := simnode(t.Context(), append([]string{"k8s", "store"}, args...)...)
+		if r.code != code || !strings.Contains(r.stdout+r.stderr, want) {
+			t.Errorf("%s: exit code %d, want %d and %q in:\n%.999s%s", args[0], r.code, code, want, r.stdout, r.stderr)
+		}
+	}
+	ask(Done, "{}\n", "sweep-status", out, "0s")
+	ask(Failed, "nothing-stored", "get-so-far", out)
+	sweep := []string{"sweep", file, "--replications", "4", "--workers", "1", "--out", out}
+	succeeds(t, append(sweep, "--part", "0/2")...)
+	ask(Done, `"state":"stopped"`, "sweep-status", out, "0s")
+	ask(Done, `"partial": true`, "get-so-far", out)
+	succeeds(t, sweep...)
+	ask(Done, `"line":"runs: 4 done; finished","finished":true}`, "sweep-status", out, "0s")
+	ask(Failed, "nothing-stored", "get-so-far", out)
+}

@@ -70,8 +70,10 @@ it would ignore a variable and run its own program.
 {{- else if eq .Values.shape "sweep" -}}
 - sweep
   {{- include "simnode.arg" (include "simnode.scenario" .) }}
-- --part=$(JOB_COMPLETION_INDEX)/{{ int .Values.sweep.parts }}
+{{- /* The template of a Job cannot change. Without the number of parts in it, the Job can grow. */}}
+- --part=$(JOB_COMPLETION_INDEX)
 - --merge
+- --grace={{ int .Values.graceSeconds }}s
   {{- include "simnode.jobFlags" . }}
   {{- with .Values.sweep }}
     {{- include "simnode.flags" (dict "replications" .replications "vary" .vary "yes" .allowManyPoints) }}
