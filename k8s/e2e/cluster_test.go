@@ -25,7 +25,7 @@ import (
 
 func TestMain(m *testing.M) {
 	if filepath.Base(os.Args[0]) == "simnode" {
-		cli.Main(append(models.All(), broken(), ledger())...)
+		cli.Main(append(models.All(), broken(), ledger(), toil())...)
 	}
 	os.Exit(m.Run())
 }

@@ -16,6 +16,6 @@
 //	SIMNODE_E2E_STUDY_IMAGE  an image of the program population, present on both nodes
 //	SIMNODE_PEOPLE           the size of its population, by default 300000
 //
-// The tests need Go, kubectl, a route to the pods' addresses, and permission to signal the pods'
-// processes.
+// The tests need Go, kubectl, minio, a route to the pods' addresses, and permission to signal the
+// pods' processes.
 package e2e

@@ -131,10 +131,17 @@ func TestResultsSoFarAfterSimnodeStop(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	first, second := t.TempDir(), t.TempDir()
-	run := s.call(append([]string{"run"}, lightDay("--name", "day", "--claim", "store", "--ranks", "2", "--workers", "1", "--pace", "60", "--out", first)...)...)
+	run := s.call(append([]string{"run"}, lightDay("--name", "day", "--claim", "store", "--ranks", "2", "--workers", "1", "--pace", "60", "--checkpoint-every", "3s", "--out", first)...)...)
 	s.awaitLog("day", "job running")
 	s.call("delete", "day").ends(1, "nothing was deleted, because day in claim store is in use by day")
 	s.call("list").ends(0, "running")
+	s.call("results", "day", "--out", second).ends(1, "k8s checkpoint", "no final results yet")
+	s.awaitLog("day", "checkpoint archived")
+	checkpoint := filepath.Join(t.TempDir(), "checkpoint")
+	s.call("checkpoint", "day", "--out", checkpoint).ends(0)
+	if report := s.simnode("results", checkpoint, "--out", t.TempDir()); !strings.Contains(report, "so far") {
+		t.Errorf("the results of the checkpoint are not marked:\n%s", report)
+	}
 	_, _ = s.try("", "kubectl", "exec", "job/day", "--", "/simnode", "stop") // the pod may end before the command
 	run.ends(130, "digest", "contains its results so far")
 	s.call("stop", "day", "--delete").ends(0)

@@ -21,6 +21,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/sweep"
 )
 
 // results returns the contents of a directory's files. Files that describe the execution rather
@@ -304,9 +305,10 @@ func TestGoOnUnderANewName(t *testing.T) {
 func TestSweepWithAnIndexKilled(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
-	s.apply(s.render("rts", "grid-rts79", "--parts", "3", "--parallelism", "1", "--cpu", "300m"))
+	s.apply(s.render("rts", "grid-rts79", "--parts", "3", "--parallelism", "1", "--cpu", "200m"))
 	ledger := filepath.Join(s.store, "rts", "results", "ledger")
 	s.until("some runs", func() bool { return len(storedRuns(ledger)) >= 20 })
+	s.sweepStatus("rts", "estimates", func(now *sweep.Status) bool { return now.Runs >= 20 && len(now.Estimates) > 0 })
 	s.signal(s.podOf("rts", "rts-0"), syscall.SIGKILL)
 	s.kubectl("patch", "job", "rts", "-p", `{"spec": {"parallelism": 3}}`)
 	if how := s.ended("rts"); how != "Complete" || !slices.ContainsFunc(s.terminations("rts"), func(e termination) bool { return e.ExitCode == 137 }) {
@@ -315,18 +317,24 @@ func TestSweepWithAnIndexKilled(t *testing.T) {
 	if runs := storedRuns(ledger); len(slices.Compact(slices.Clone(runs))) != len(runs) {
 		t.Error("some runs were repeated")
 	}
+	if added, _ := filepath.Glob(filepath.Join(ledger, "*-[12]of*.rows")); len(added) == 0 {
+		t.Error("the parts that the parallelism has added have done nothing")
+	}
 	out := t.TempDir()
 	s.simnode("k8s", "results", "rts", "--out", out)
 	s.sameResults(out, s.local("sweep", "grid-rts79", "--workers", "1"))
 }
 
-// storedRuns returns the complete rows of part 0 of 3, sorted.
-func storedRuns(ledger string) (rows []string) {
-	files, _ := filepath.Glob(filepath.Join(ledger, "*-0of3-*"))
+// storedRuns returns the point and the replication of each complete row of part 0, sorted.
+func storedRuns(ledger string) (runs []string) {
+	files, _ := filepath.Glob(filepath.Join(ledger, "*-0of*.rows"))
+	row := regexp.MustCompile(`(?m)^\w{8} (\d+ \d+) .*"replication".*\n`)
 	for _, file := range files {
 		data, _ := os.ReadFile(file)
-		rows = append(rows, regexp.MustCompile(`.*"replication".*\n`).FindAllString(string(data), -1)...)
+		for _, match := range row.FindAllStringSubmatch(string(data), -1) {
+			runs = append(runs, match[1])
+		}
 	}
-	slices.Sort(rows)
-	return rows
+	slices.Sort(runs)
+	return runs
 }

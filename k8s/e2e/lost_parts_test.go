@@ -14,7 +14,7 @@ import (
 )
 
 // This test is not parallel, because a lost machine affects the pods of all tests.
-func TestPartsTakeOverFromALostMachine(t *testing.T) {
+func TestPartsDoTheRunsOfALostMachine(t *testing.T) {
 	if os.Getenv("SIMNODE_LONG_TESTS") == "" {
 		t.Skip("takes minutes: set SIMNODE_LONG_TESTS=1")
 	}
@@ -30,7 +30,7 @@ func TestPartsTakeOverFromALostMachine(t *testing.T) {
 	var pods map[string]pod
 	s.until("rows of all parts", func() bool {
 		pods = s.live("rts")
-		return count("ledger/*.rows") == 3 && len(pods) == 3
+		return len(pods) == 3 && count("ledger/*-0of*.rows")*count("ledger/*-1of*.rows")*count("ledger/*-2of*.rows") > 0
 	})
 
 	// Without its kubelet, Kubernetes does not learn that the pods are dead.
@@ -55,16 +55,13 @@ func TestPartsTakeOverFromALostMachine(t *testing.T) {
 			survivors = append(survivors, p)
 		}
 	}
-	for done := range 3 {
-		s.until("another share", func() bool { return count("ledger/*.done") > done })
-	}
 	s.until("the merge", func() bool { return count("summary.json") == 1 })
 	var logs string
 	for _, p := range survivors {
 		logs += s.kubectl("logs", p.Metadata.Name)
 	}
-	if t.Log(logs); !strings.Contains(logs, "taking over its share") || len(s.pods("rts")) != 3 {
-		t.Errorf("expected a takeover, and no pod replaced: there are %d", len(s.pods("rts")))
+	if t.Log(logs); !strings.Contains(logs, "its runs are free again") || len(s.pods("rts")) != 3 {
+		t.Errorf("expected freed runs, and no pod replaced: there are %d", len(s.pods("rts")))
 	}
 	merged := results(t, dir)
 
