@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/simnode/simnode/fp"
 )
 
 const (
@@ -92,7 +94,8 @@ func (c *Crew) readRound(ctx context.Context) error {
 	if len(names) > 0 && c.line != nil && names[0] == c.file(c.line.id, roundSuffix) {
 		return nil
 	}
-	if c.line = nil; len(names) == 0 {
+	c.line = nil
+	if len(names) == 0 {
 		return nil
 	}
 	text, err := c.Store.Get(ctx, names[0])
@@ -133,7 +136,7 @@ func (c *Crew) readPositions() {
 	for _, m := range b.marks {
 		ran = append(ran, m.stretch)
 		g := l.sectionAt(m.from).group
-		sums[g] = sum{sums[g].runs + float64(m.size()), sums[g].wall + float64(m.size())*float64(m.cost)}
+		sums[g] = sum{sums[g].runs + float64(m.size()), sums[g].wall + fp.Unfused(float64(m.size())*float64(m.cost))}
 	}
 	for g, s := range sums {
 		g.cost = time.Duration(s.wall / s.runs)

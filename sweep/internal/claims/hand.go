@@ -171,7 +171,8 @@ func (h *hand) beginSlice(l *lane) (ctx context.Context, runs Span) {
 	n := min(max(min(fitting, l.runs), 1), p.size())
 	runs.To = runs.From + n
 	l.batch, l.slice = p.batch, stretch{p.from, p.from + n}
-	if p.from += n; p.size() == 0 {
+	p.from += n
+	if p.size() == 0 {
 		h.pending = slices.Delete(h.pending, i, i+1)
 	}
 	ctx, l.cancel = context.WithCancelCause(h.ctx)

@@ -63,7 +63,8 @@ func (c *Crew) settleOne(ctx context.Context, s settlement) error {
 		if err := c.putClaim(ctx, runs); err != nil {
 			return err
 		}
-		if c.board.claims[c.claimFile(s.line, runs)] = runs; runs.from == s.from {
+		c.board.claims[c.claimFile(s.line, runs)] = runs
+		if runs.from == s.from {
 			return nil
 		}
 	}
@@ -108,7 +109,8 @@ func (c *Crew) putMark(ctx context.Context, m mark) error {
 			continue
 		}
 		replaced = append(replaced, name)
-		if joined.from = min(joined.from, other.from); other.to > joined.to {
+		joined.from = min(joined.from, other.from)
+		if other.to > joined.to {
 			joined.to, joined.cost = other.to, other.cost
 		}
 	}

@@ -8,6 +8,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"time"
+
+	"github.com/simnode/simnode/fp"
 )
 
 // A batch gets a share of the time that is left, so that batches shrink towards the end of a round.
@@ -150,7 +152,7 @@ func (c *Crew) sizeBatch(all []offer, chosen offer, idleLanes int) (runs int, li
 	}
 	left := 0.0
 	for _, o := range all {
-		left += float64(o.free) * seconds(o)
+		left += fp.Unfused(float64(o.free) * seconds(o))
 	}
 	longest := min(max(2*time.Since(c.joined), firstBatch), longestBatch)
 	shortest := max(time.Since(c.line.seen)/finestShare, shortestBatch)
