@@ -58,10 +58,10 @@ func (l *leader) share(ctx context.Context, r claims.Round) error {
 		return err
 	}
 	l.isSharing.Store(true)
-	defer l.isSharing.Store(false)
 	if err := l.part.crew.Lead(ctx, r, l.batches); err != nil {
-		return err
+		return err // The last progress is then that of the round.
 	}
+	defer l.isSharing.Store(false)
 	return persist(ctx, l.Notify, func() error { return l.loadNewRows(ctx) })
 }
 

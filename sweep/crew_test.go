@@ -102,8 +102,14 @@ func TestAllRoundsAreShared(t *testing.T) {
 func TestAFailedRunEndsEachPartThatTakesIt(t *testing.T) {
 	s, out := diceSweep(t, "replications: 30", "params.fault=panic"), t.TempDir()
 	for i := range 2 {
-		if _, err := s.Run(t.Context(), sharingAll(out, Part{i, 2})); !errors.As(err, new(*Failure)) {
+		var last Progress
+		o := sharingAll(out, Part{i, 2})
+		o.Progress = func(p Progress) { last = p }
+		if _, err := s.Run(t.Context(), o); !errors.As(err, new(*Failure)) {
 			t.Fatal(err)
+		}
+		if last.Done+last.Left != 30 || (i == 0 && last.Done != rowsIn(t, out)-1) {
+			t.Errorf("part %d: %+v with %d rows", i, last, rowsIn(t, out))
 		}
 	}
 	// Nobody waits for those parts.

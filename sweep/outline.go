@@ -112,7 +112,7 @@ func (o *outline) withoutModel() *Sweep {
 }
 
 // latestTurn says whose rows count for the program that has started last in the store: in its own
-// turn or, if it has run a part, in its merge. It returns nil if the store has no turns.
+// turn or, if it has run a fixed share, in its merge. It returns nil if the store has no turns.
 func (p *outputStore) latestTurn(ctx context.Context, id string) (*counted, error) {
 	held, err := p.readPrograms(ctx)
 	last, exists := turns.Newest(held.Turns)
@@ -128,7 +128,7 @@ func (p *outputStore) latestTurn(ctx context.Context, id string) (*counted, erro
 		}
 		isInParts = isInParts || (share.Of > 0 && slices.Contains(last.Program, build))
 	}
-	if !isInParts {
+	if !isInParts || p.hasRounds() {
 		return &counted{Turn: last, authors: last.Program}, nil
 	}
 	turn, authors := turns.ChooseToMerge(held, turns.Request{Program: last.Program}, shares)

@@ -1,7 +1,6 @@
 package sweep
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -49,8 +48,6 @@ type Watcher struct {
 type watched struct {
 	found
 	ledger *fileLedger
-	// read has the length up to which each file of rows has been indexed.
-	read map[string]int64
 	// census is nil unless it covers all that has been read.
 	census *census
 }
@@ -97,7 +94,7 @@ func (w *Watcher) refresh(ctx context.Context) (err error) {
 	}
 	w.store.keepOnly(w.ledger.counted)
 	names := slices.DeleteFunc(w.store.rowFiles(w.sweep.id, Part{}), func(name string) bool {
-		return w.store.sizes[name] <= w.read[name]
+		return !w.ledger.lacks(name, w.store.sizes[name])
 	})
 	slices.Sort(names)
 	if w.copies != "" {
@@ -106,7 +103,8 @@ func (w *Watcher) refresh(ctx context.Context) (err error) {
 		}
 	}
 	for _, name := range names {
-		if err := w.index(name); err != nil {
+		w.census = nil
+		if _, err := w.ledger.load(name); err != nil {
 			return fmt.Errorf("reading the sweep's ledger: %w", err)
 		}
 	}
@@ -133,7 +131,7 @@ func (p *outputStore) identity() string {
 
 // hasLostRows reports whether a file of rows has been removed, as by --fresh.
 func (w *Watcher) hasLostRows() bool {
-	for name, length := range w.read {
+	for name, length := range w.ledger.scanned {
 		if w.store.sizes[name] < length {
 			return true
 		}
@@ -173,39 +171,8 @@ func (w *Watcher) begin(ctx context.Context) error {
 	if s.Template.Model.Name == "" { // Nothing tells which corrections it has.
 		ledger.review = nil
 	}
-	w.watched = &watched{found: f, ledger: ledger, read: map[string]int64{}}
+	w.watched = &watched{found: f, ledger: ledger}
 	return nil
-}
-
-// index adds the new lines of a file to the ledger. It leaves a line that is being written for later.
-func (w *Watcher) index(name string) error {
-	at := w.read[name]
-	content, err := w.ledger.read(span{name, at, w.store.sizes[name]})
-	if err != nil {
-		return err
-	}
-	hasStamp := false
-	for line := range bytes.Lines(content[:bytes.LastIndexByte(content, '\n')+1]) {
-		if point, replication, data, ok := decodeLine(line); ok {
-			w.ledger.addToIndex(point, replication, span{name, at, at + int64(len(line))})
-			w.ledger.review.noteStored(data)
-			hasStamp = hasStamp || w.noteStamp(line, point, replication)
-			w.census = nil
-		}
-		at += int64(len(line))
-	}
-	w.read[name] = at
-	return nil
-}
-
-// noteStamp shows a row to the Review, and reports whether the row has succeeded.
-func (w *Watcher) noteStamp(line []byte, point, replication int) bool {
-	rows := decodeRows(line, point, replication, replication+1)
-	if len(rows) == 0 {
-		return false
-	}
-	w.ledger.review.note(rows[0])
-	return rows[0].Error == ""
 }
 
 // newDrive returns a drive that computes nothing, and leaves the tables of runs in the store.
