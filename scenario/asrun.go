@@ -241,7 +241,6 @@ func (a *AsRun) overridden() (*loader, error) {
 			}
 		}
 	}
-	l.writeKeptDefaults()
 	return l, l.err()
 }
 

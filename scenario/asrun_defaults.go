@@ -173,9 +173,9 @@ func CompareDefaults(path string, o Options) (kept, unmatched []string) {
 		case l.isGiven(path):
 		case isKept:
 			kept = append(kept, fmt.Sprintf("%s is %s, not %s", path,
-				cmp.Or(shorten(f.defaultText), "empty"), cmp.Or(shorten(replaced), "empty")))
+				f.shownDefault(f.defaultText), f.shownDefault(replaced)))
 		case !isListed && f.defaultText != "" && f.name == paramName(path):
-			unmatched = append(unmatched, fmt.Sprintf("%s has no stored default, and is %s", path, shorten(f.defaultText)))
+			unmatched = append(unmatched, fmt.Sprintf("%s has no stored default, and is %s", path, f.shownDefault(f.defaultText)))
 		}
 	}
 	for _, path := range slices.Sorted(maps.Keys(l.listed)) {
@@ -184,4 +184,12 @@ func CompareDefaults(path string, o Options) (kept, unmatched []string) {
 		}
 	}
 	return kept, unmatched
+}
+
+// shownDefault returns a default of f for a message, in which a text must stand out.
+func (f *field) shownDefault(text string) string {
+	if f.kind == textField && text != "" {
+		return quote(text)
+	}
+	return cmp.Or(shorten(text), "empty")
 }

@@ -120,6 +120,10 @@ func (s *side) read(strictness Strictness) (err error) {
 	if s.loader, err = s.files.asRun(s.Options).overridden(); err != nil {
 		return err
 	}
+	s.loader.writeKeptDefaults()
+	if err := s.loader.err(); err != nil {
+		return err
+	}
 	if strictness != SameText {
 		s.loader.root.Remove(presentationKeys()...)
 	}

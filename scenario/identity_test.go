@@ -89,7 +89,10 @@ func TestAStoredRunKeepsItsDefaultsAndGetsTheNewOnes(t *testing.T) {
 
 	asRun, _ := BundleAsRun(run.Bundle, o)
 	text, _ := asRun.render(nil)
-	wantMention(t, string(text), "  tills: 2")
+	wantMention(t, string(text), "    params.tills: 2\n", "    params.goods.price: 3\n")
+	if strings.Contains(string(text), "overridden") {
+		t.Errorf("a default that is kept counts as given:\n%s", text)
+	}
 
 	o.Continues = run.Bundle
 	mustPack(t, "s.yaml", o)
