@@ -59,6 +59,6 @@ be the --data or --archive of a run, which may be going on. Its results so far c
 		if err != nil {
 			return err
 		}
-		return cmp.Or(s.Print(e.Stdout, format), e.CheckStrict(s.Warnings))
+		return cmp.Or(e.ToPrint(s, format).Print(e.Stdout, format), e.CheckStrict(s.Warnings))
 	})
 }

@@ -77,5 +77,5 @@ func (e *Env) resultsOfRun(ctx context.Context, where, out, format string) error
 	if err != nil {
 		return err
 	}
-	return cmp.Or(s.Print(e.Stdout, e.SummaryFormat(format)), e.CheckStrict(s.Warnings))
+	return cmp.Or(e.ToPrint(s, format).Print(e.Stdout, e.SummaryFormat(format)), e.CheckStrict(s.Warnings))
 }

@@ -33,4 +33,9 @@ func TestStatusAndResultsReadTheCheckpointsOfARun(t *testing.T) {
 			t.Errorf("%v: exit code %d\n%s%s", c.args, r.code, r.stdout, r.stderr)
 		}
 	}
+	var printed strings.Builder
+	e := &Env{Console: Console{Program: "shop", Stdout: &printed}}
+	if err := e.resultsOfRun(t.Context(), data, "", "text"); err != nil || !strings.Contains(printed.String(), ": shop sweep ") {
+		t.Errorf("the hint does not name the user's program: %v\n%s", err, &printed)
+	}
 }
