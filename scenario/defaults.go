@@ -198,6 +198,27 @@ func (l *loader) reviewFields() {
 	}
 }
 
+// changedParameters returns the value of Template.ChangedParameters.
+func (l *loader) changedParameters() (changes []string) {
+	if l.stored == nil {
+		return nil
+	}
+	lost := maps.Clone(l.stored.Fields)
+	for path, f := range l.declaredFields() {
+		switch was, isKnown := lost[path]; {
+		case !isKnown:
+			changes = append(changes, "the model has gained "+path)
+		case !f.canReplace(was):
+			changes = append(changes, path+" has another type")
+		}
+		delete(lost, path)
+	}
+	for _, path := range slices.Sorted(maps.Keys(lost)) {
+		changes = append(changes, "the model has lost "+shorten(path))
+	}
+	return changes
+}
+
 // reviewNewParams refuses a stored run if the model has gained a parameter that gets no value.
 func (l *loader) reviewNewParams() {
 	bundle, isRun := l.files.(*bundleSource)
@@ -240,7 +261,8 @@ func (l *loader) warnOfKept(path string, was, now any) {
 		"the default is now %v, but the run keeps %v, with which it started", now, was))
 }
 
-// writeKeptDefaults adds the parameters whose earlier defaults a run keeps to the tree.
+// writeKeptDefaults adds the parameters whose earlier defaults a run keeps to the tree, for a
+// comparison with a command that gives them.
 func (l *loader) writeKeptDefaults() {
 	for _, f := range l.fields {
 		path := "params." + f.name

@@ -3,11 +3,13 @@ package sweep
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/usage"
 )
 
 func TestAStoredSweepIsFoundAfterTheParametersOfItsModelHaveChanged(t *testing.T) {
@@ -104,5 +106,54 @@ func TestAnExtendedDesignKeepsTheDefaultsOfTheRunsThatItAdopts(t *testing.T) {
 	}
 	if _, said := start(later); strings.Contains(said, "will adopt") || !strings.Contains(said, "no run of build") {
 		t.Errorf("with another version, it says %q", said)
+	}
+}
+
+// diceWith returns a model that has the name of dice, and other parameters.
+func diceWith[P any]() []sim.Model {
+	return []sim.Model{sim.Define(sim.Model{Name: "dice", Version: 1}, func(*sim.Builder, *P) error { return nil })}
+}
+
+func wantRefusal(t *testing.T, err error, wanted ...string) {
+	t.Helper()
+	for _, want := range wanted {
+		if !usage.Is(err) || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want a refusal with %q", err, want)
+		}
+	}
+}
+
+func TestResultsShowOnlyTheParametersThatTheirRunsHad(t *testing.T) {
+	type reordered struct {
+		Work  sim.Duration `default:"0 s"`
+		Mark  string       `default:""`
+		Fault string       `default:"none" enum:"none,panic,overflow,exit,goroutine,print,flaky,killed"`
+		Mean  float64      `default:"20"`
+	}
+	type other struct {
+		Mean  float64 `default:"10"`
+		Extra float64 `default:"0.5"`
+	}
+	out := t.TempDir()
+	ran(t, diceSweep(t, "replications: 2"), Options{Out: out, Workers: 1})
+	attribute(t, out, "a")
+	for _, dropped := range []string{"", outlineSuffix, originSuffix} { // as in ever earlier releases
+		files, _ := filepath.Glob(filepath.Join(out, ledgerDir, "*"+dropped))
+		if dropped != "" {
+			check(t, os.Remove(files[0]))
+		}
+		w := watching(t, out, diceWith[other]())
+		_, err := w.WriteResults(t.Context(), "", func(string) {})
+		wantRefusal(t, err, "params.extra", "has lost params.work", "use the program that computed them")
+		if st := statusOf(t, w); st.Runs != 2 {
+			t.Errorf("without %q, the status is %+v", dropped, st)
+		}
+		to := t.TempDir()
+		_, err = watching(t, out, diceWith[reordered]()).WriteResults(t.Context(), to, func(string) {})
+		check(t, err)
+		tidy := readCSV(t, filepath.Join(to, "tidy.csv"))
+		if mean := tidy[1][slices.Index(tidy[0], "mean")]; mean != "10.0" {
+			t.Errorf("without %q, the runs are shown with the mean %s", dropped, mean)
+		}
 	}
 }

@@ -36,6 +36,15 @@ func (p *Parts) chooseRows(ctx context.Context, markers []marker) (finishes func
 	}, nil
 }
 
+// changedParameters describes how the parameters of a user's own model differ from those with which
+// the sweep began. A new parameter of a built-in model leaves the results as they were.
+func (s *Sweep) changedParameters() []string {
+	if !s.isOwnModel() {
+		return nil
+	}
+	return s.Template.ChangedParameters
+}
+
 // announceOwnRows tells the user if Out already has rows of this program, which the merge will use
 // in place of the rows that another program has computed in the sources.
 func (e *execution) announceOwnRows(sources []*outputStore) {

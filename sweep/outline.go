@@ -31,6 +31,9 @@ type outline struct {
 	// Program and AsRun are those of the Sweep.
 	Program string `json:"program"`
 	AsRun   string `json:"as_run,omitempty"`
+	// Build has stored the outline. Changed is the result of its Sweep.changedParameters.
+	Build   string   `json:"build,omitempty"`
+	Changed []string `json:"changed,omitempty"`
 
 	// The other fields are what opening Spec has given.
 
@@ -58,6 +61,7 @@ func (e *execution) putOutline(ctx context.Context) error {
 	t := e.Template
 	o := outline{
 		Spec: e.Spec, ID: e.id, Program: e.Program, AsRun: e.AsRun,
+		Build: e.build, Changed: e.changedParameters(),
 		Model: t.Model.Name, IsOwnModel: e.isOwnModel(), Corrections: t.Model.Corrections,
 		ModelTitles: t.Model.Titles, Titles: t.Titles,
 		Settings: e.Sweep.Sweep, Points: t.Points, Wanted: e.wanted, Followed: e.followed,

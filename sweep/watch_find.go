@@ -35,6 +35,10 @@ type found struct {
 	hasCourse bool
 	// isReleased is set if a release up to 1.4 has last worked on it.
 	isReleased bool
+	// starter is the build that has started it last, if that is known.
+	starter string
+	// changed and changedForStarter are the results of changedParameters here and in that build.
+	changed, changedForStarter []string
 }
 
 // find returns the sweep that has started last in the store.
@@ -56,6 +60,9 @@ func (w *Watcher) find(ctx context.Context) (f found, err error) {
 		f.sweep = o.withoutModel()
 	}
 	f.hasCourse = f.lacksModel == nil || o.Settings.Fit == nil
+	f.starter = o.Build
+	f.changedForStarter = o.Changed
+	f.changed = f.sweep.changedParameters()
 	return f, nil
 }
 
@@ -92,6 +99,7 @@ func (w *Watcher) findReleased(ctx context.Context, f found) (_ found, err error
 	if s != nil {
 		f.isOwnModel = s.isOwnModel()
 		f.hasCourse = true
+		f.changed = s.changedParameters()
 		f.sweep, err = s.followingStored(ctx, w.store)
 		return f, err
 	}
@@ -139,7 +147,12 @@ func (w *Watcher) openReleased(ctx context.Context, rule string, ids []string) (
 		}
 	}
 	for _, s := range w.sweepsOfResults() {
-		if s.rule == rule || (len(ids) == 1 && hasRule(s, ids...)) {
+		if s.rule == rule {
+			return s, nil
+		}
+		if len(ids) == 1 && hasRule(s, ids...) {
+			// This program has packed the bundle, so only the file knows the parameters of the runs.
+			_, s.Template.ChangedParameters = scenario.CompareDefaults(s.Spec.Name, scenario.Options{Models: w.models})
 			return s, nil
 		}
 	}

@@ -5,11 +5,13 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/stored"
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/formats/dataset"
 	"github.com/simnode/simnode/internal/formats/written"
 	"github.com/simnode/simnode/internal/record"
@@ -64,6 +66,9 @@ func (w *Watcher) driveForResults(ctx context.Context, isWhole bool) (*Drive, er
 		return nil, usage.Errorf("%s: cannot write the results, since %s; status works without that, and "+
 			"the sweep writes its results so far when it is stopped", w.store, w.whyNoModel())
 	}
+	if err := w.checkParameters(); err != nil {
+		return nil, err
+	}
 	d := w.newDrive()
 	d.Brief = !isWhole
 	if w.isOwnModel {
@@ -77,6 +82,29 @@ func (w *Watcher) driveForResults(ctx context.Context, isWhole bool) (*Drive, er
 		err = usage.Errorf("%s has no finished run that counts: %s status says more", w.store, w.sweep.Program)
 	}
 	return d, err
+}
+
+// checkParameters refuses results that might show other parameters than their runs had. A Watcher
+// computes no run, so it relies on the spot check of the build that has started last.
+func (w *Watcher) checkParameters() error {
+	builds := buildsOf(w.store.rowFiles(w.sweep.id, Part{}))
+	if !slices.ContainsFunc(builds, func(build string) bool { return build != version.Build() }) {
+		return nil
+	}
+	_, isChecked := w.store.sizes[w.sweep.id+"-"+w.starter+checkSuffix]
+	changes := w.changed
+	switch {
+	case isChecked && w.starter == version.Build():
+		return nil
+	case len(changes) == 0 && !isChecked:
+		changes = w.changedForStarter
+	}
+	if len(changes) == 0 {
+		return nil
+	}
+	return usage.Errorf("%s: cannot write the results, since runs there had other parameters than this program "+
+		"would show (%s): use the program that computed them, or first complete the sweep with --resume or "+
+		"sweep merge, which make a spot check", w.store, strings.Join(changes, "; "))
 }
 
 // recallChecks tells a drive what the spot checks of the sweep have found.
