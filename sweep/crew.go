@@ -17,16 +17,23 @@ import (
 	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/sweep/internal/claims"
+	"github.com/simnode/simnode/usage"
 )
 
-const defaultLostAfter = time.Minute
+const (
+	defaultLostAfter = time.Minute
+	sameForAll       = "give all parts --merge, and the same program, scenario, input files, seed and sweep settings"
+)
 
 // crewPart is a part with Merge, which claims its runs; see package claims. It follows until the crew
 // needs a leader. As the leader it is a whole sweep, whose Drive shares the runs that are missing.
 type crewPart struct {
 	*Sweep
 	Options
-	crew *claims.Crew
+	store *outputStore
+	crew  *claims.Crew
+	// earlier has the .results marks of the sweeps that have started before this part.
+	earlier []string
 
 	mu sync.Mutex
 	// own sums up the runs of this process.
@@ -42,7 +49,8 @@ func (p *crewPart) run(ctx context.Context) (*Summary, error) {
 		return nil, err
 	}
 	defer store.Close()
-	if err := p.join(ctx, store); err != nil {
+	p.store = store
+	if err := p.join(ctx); err != nil {
 		return nil, err
 	}
 	defer p.crew.Leave(ctx)
@@ -53,6 +61,9 @@ func (p *crewPart) run(ctx context.Context) (*Summary, error) {
 		}
 		if err != nil || outcome != claims.Leads {
 			p.Progress(p.ownProgress(outcome == claims.Ended))
+			return nil, err
+		}
+		if err := p.checkIsLatest(ctx); err != nil {
 			return nil, err
 		}
 		e := p.newExecution(p.Options)
@@ -67,21 +78,31 @@ func (p *crewPart) run(ctx context.Context) (*Summary, error) {
 	}
 }
 
-func (p *crewPart) join(ctx context.Context, store *outputStore) error {
-	again, err := p.mergesAgain(ctx, store)
+func (p *crewPart) join(ctx context.Context) (err error) {
+	if p.store.sizes, err = p.store.List(ctx, ledgerDir); err != nil {
+		return err
+	}
+	p.earlier = p.store.stems(resultsSuffix)
+	again, err := p.mergesAgain(ctx)
 	if err != nil {
 		return err
 	}
 	attempt := attempts.FromContext(ctx)
+	warn := sync.OnceFunc(func() {
+		p.Notify(diagnosis.WarningMark + fmt.Sprintf("another process in %s does not share its runs with this part: %s",
+			p.shownOut(), sameForAll))
+	})
 	o := claims.Options{
-		Store: crewFiles{store}, Crew: p.crewName(), Index: p.Part.Index, Job: fingerprint(attempt.Job()),
+		Store: crewFiles{p.store}, Crew: p.crewName(), Index: p.Part.Index, Job: fingerprint(attempt.Job()),
 		Machine: thisMachine(), Workers: p.Workers, LostAfter: p.LostAfter, Again: again,
 		Member: p.member(p.Options), Runs: func() int { return p.ownProgress(false).Done },
 		Retries: isWorthRetrying, Notify: p.Notify, OnWaiting: attempt.SetWaiting,
-		OnStranger: func() {
-			p.Notify(diagnosis.WarningMark + fmt.Sprintf("another process in %s does not share its runs with this part, "+
-				"and whichever ends last writes the results: give all parts --merge, and the same program, "+
-				"scenario, input files, seed and sweep settings", p.shownOut()))
+		OnStranger: func(ctx context.Context) error {
+			err := p.checkIsLatest(ctx)
+			if err == nil {
+				warn()
+			}
+			return err
 		},
 	}
 	if p.Part.isNumbered() {
@@ -101,16 +122,38 @@ func (p *crewPart) crewName() string {
 
 // mergesAgain reports whether the part writes the results even if the crew has done so. That holds
 // for a command that is repeated, but not for a part that the scheduler has started late.
-func (p *crewPart) mergesAgain(ctx context.Context, store *outputStore) (bool, error) {
-	hasResults, err := store.Has(ctx, summary.File)
+func (p *crewPart) mergesAgain(ctx context.Context) (bool, error) {
+	if _, isLatest := p.resultsMark(p.store.sizes); !isLatest {
+		return true, nil
+	}
+	hasResults, err := p.store.Has(ctx, summary.File)
 	if err != nil || !hasResults {
 		return true, storeError(err)
 	}
 	var last marker
-	if err := store.read(ctx, markerName(p.Part), &last); isStoreFailure(err) {
+	if err := p.store.read(ctx, markerName(p.Part), &last); isStoreFailure(err) {
 		return false, err
 	}
 	return last.Rule == p.rule, nil
+}
+
+// checkIsLatest fails if another sweep or program has started in Out after this part. The results
+// there are then no longer this part's to write, however long it has been suspended.
+func (p *crewPart) checkIsLatest(ctx context.Context) error {
+	sizes, err := p.store.List(ctx, ledgerDir)
+	if err != nil {
+		return err
+	}
+	if _, isLatest := p.resultsMark(sizes); isLatest {
+		p.earlier = nil
+		return nil
+	}
+	isLater := func(mark string) bool { return !slices.Contains(p.earlier, mark) }
+	if !slices.ContainsFunc((&outputStore{sizes: sizes}).stems(resultsSuffix), isLater) {
+		return nil
+	}
+	return usage.Errorf("another sweep or program has started in %s after this part, which therefore ends "+
+		"without writing results; its finished runs are stored. To divide one sweep, %s", p.shownOut(), sameForAll)
 }
 
 // isWorthRetrying is claims.Options.Retries. A call that has stalled was already repeated by package
@@ -145,7 +188,7 @@ func (p *crewPart) follow(ctx context.Context) (claims.Outcome, error) {
 
 // withCrew returns progress with the numbers of the crew's present round.
 func (p *crewPart) withCrew(progress Progress) Progress {
-	done, left := p.crew.Progress()
+	done, left, isLast := p.crew.Progress()
 	if done+left == 0 {
 		return progress
 	}
@@ -154,7 +197,9 @@ func (p *crewPart) withCrew(progress Progress) Progress {
 	if p.found < 0 {
 		p.found = done
 	}
-	progress.Left = max(left, progress.Done+progress.Left-done)
+	planned := progress.Done + progress.Left - done
+	progress.Left = max(left, planned)
+	progress.IsOfRound = !isLast && left >= planned
 	progress.Done = done
 	progress.Reused = min(p.found, done)
 	return progress
@@ -165,7 +210,7 @@ func (p *crewPart) hasSeenWork() bool {
 	if p == nil {
 		return false
 	}
-	done, left := p.crew.Progress()
+	done, left, _ := p.crew.Progress()
 	return done+left > 0
 }
 

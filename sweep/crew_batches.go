@@ -113,6 +113,7 @@ func (f *follower) Prepare(ctx context.Context, r claims.Round, hasFreed bool) e
 			return err
 		}
 		f.batches = batches{e, d}
+		f.part.earlier = nil // The leader has replaced those marks.
 		f.pool.Store(e.pool)
 		hasFreed = false // Its listing is new.
 	}

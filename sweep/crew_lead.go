@@ -25,9 +25,7 @@ type leader struct {
 	batches
 	// beforeRows must succeed before any part adds a row.
 	beforeRows func(context.Context) error
-	// shared counts the runs of all rounds so far.
-	shared    atomic.Int64
-	isSharing atomic.Bool
+	isSharing  atomic.Bool
 }
 
 // workers returns about how many runs the crew can perform at once.
@@ -48,7 +46,6 @@ func (l *leader) share(ctx context.Context, r claims.Round) error {
 			orders.Positions[span.Point] = l.Template.Position(span.Point)
 		}
 	}
-	l.shared.Add(int64(runs))
 	turns := time.Duration((runs + l.Workers - 1) / l.Workers)
 	if t := l.pool.Timing(); t.Finished > 0 && t.mean() < cmp.Or(l.cheapRound, usualCheapRound)/turns {
 		return l.computeAlone(ctx, r.Runs)
@@ -70,6 +67,7 @@ func (l *leader) computeAlone(ctx context.Context, all []claims.Span) error {
 		key := l.pointKey(all[i].Point)
 		return l.drive.Runner(ctx, all[i].Point, replicationsOf(all[i]), func(r Row) error {
 			r.Key = key
+			l.part.noteRow(r)
 			return l.ledger.Append(r)
 		})
 	})
@@ -93,12 +91,13 @@ func (l *leader) loadNewRows(ctx context.Context) error {
 	return l.loadRows(names)
 }
 
-// progress corrects that of the Drive, which finds the rows of a round stored.
+// progress corrects that of the Drive, which counts the rows of a round only after it, and takes
+// even those of this part for stored.
 func (l *leader) progress(p Progress) Progress {
-	if l.isSharing.Load() {
+	if done, _, _ := l.part.crew.Progress(); l.isSharing.Load() || (p.Left > 0 && p.Done < done) {
 		return l.part.withCrew(p)
 	}
-	p.Reused = max(p.Reused-int(l.shared.Load()), 0)
+	p.Reused = max(p.Reused-l.part.ownProgress(false).Done, 0)
 	return p
 }
 

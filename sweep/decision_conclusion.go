@@ -32,7 +32,7 @@ func (s *display) concludeAlternatives() string {
 	case len(s.Outputs) == 0:
 		return ""
 	case s.Partial:
-		return "More runs are needed for a conclusion, since the sweep has ended before all were done."
+		return "More runs are needed for a conclusion, since not all are done."
 	}
 	c := &concluder{decisionBuilder: newDecisionBuilder(s), varied: s.varied()}
 	var claim string

@@ -130,6 +130,8 @@ type Progress struct {
 	// Left is the number of replications that remain. It is an estimate if the sweep stops by
 	// precision. In a choice, it covers the present round.
 	Left int
+	// IsOfRound is set if Left covers only the present round, as in a part that does not lead.
+	IsOfRound bool `json:",omitempty"`
 	// Alternatives counts the points that a choice has not decided yet.
 	Alternatives int `json:",omitempty"`
 	Events       uint64
@@ -464,7 +466,9 @@ func (s *Sweep) Status(p Progress, timeLeft string) string {
 	if p.Failed > 0 {
 		line += fmt.Sprintf("%d failed, ", p.Failed)
 	}
-	if len(s.Until) > 0 {
+	if p.IsOfRound && p.Alternatives == 0 {
+		line += "at least "
+	} else if len(s.Until) > 0 {
 		line += "about "
 	} else if s.Fit != nil {
 		line += "at most "

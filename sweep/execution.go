@@ -91,7 +91,9 @@ func (e *execution) run(ctx context.Context, sources []*outputStore, lock bool) 
 		return nil, err
 	}
 	if e.part != nil && err == nil {
-		err = e.lockToMerge(ctx)
+		if err = e.lockToMerge(ctx); err == nil {
+			err = e.part.checkIsLatest(ctx)
+		}
 	}
 	return e.writeFinalResults(ctx, d, err)
 }
@@ -219,6 +221,9 @@ func (e *execution) begin(ctx context.Context, d *Drive, merging bool) error {
 	}
 	if err := e.claim(ctx); err != nil {
 		return err
+	}
+	if e.part != nil {
+		e.part.earlier = nil
 	}
 	if err := e.putOrigin(ctx); err != nil {
 		return err

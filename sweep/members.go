@@ -63,8 +63,12 @@ func isOfCrew(name string) bool { return strings.HasPrefix(ledgerDir+"/"+name, c
 
 // member describes this process for its heartbeat.
 func (s *Sweep) member(o Options) claims.Member {
+	part := ""
+	if o.Part.Of > 0 {
+		part = o.Part.String()
+	}
 	return claims.Member{
-		Rule: s.rule, Part: o.Part.short(), Host: thisHost(), Workers: o.Workers,
+		Rule: s.rule, Part: part, Host: thisHost(), Workers: o.Workers,
 		Started: time.Now().UTC(), LostAfter: o.LostAfter,
 	}
 }

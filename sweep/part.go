@@ -42,21 +42,13 @@ func ParsePart(text string) (Part, error) {
 func (p Part) isNumbered() bool { return p.Of < maxParts }
 
 func (p Part) String() string {
-	if p.Index == 0 && p.isNumbered() {
+	switch {
+	case !p.isNumbered():
+		return strconv.Itoa(p.Index)
+	case p.Index == 0:
 		return fmt.Sprintf("0/%d (or %[1]d/%[1]d)", p.Of)
 	}
-	return p.short()
-}
-
-// short returns I/N or I, and "" for the whole sweep.
-func (p Part) short() string {
-	switch {
-	case p.Of == 0:
-		return ""
-	case p.isNumbered():
-		return fmt.Sprintf("%d/%d", p.Index, p.Of)
-	}
-	return strconv.Itoa(p.Index)
+	return fmt.Sprintf("%d/%d", p.Index, p.Of)
 }
 
 // partsPerPoint returns the number of parts that work on each point. If there are enough points, a

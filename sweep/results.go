@@ -81,11 +81,11 @@ func (e *execution) earlierResults(ctx context.Context) (written.Results, error)
 
 // resultsMark returns the name of this sweep's and program's .results file, and whether it is among
 // names.
-func (e *execution) resultsMark(names map[string]int64) (mark string, exists bool) {
-	if e.isOwnModel() {
+func (s *Sweep) resultsMark(names map[string]int64) (mark string, exists bool) {
+	if s.isOwnModel() {
 		mark = "-" + version.SharedBuild()
 	}
-	mark = e.rule + mark + resultsSuffix
+	mark = s.rule + mark + resultsSuffix
 	_, exists = names[mark]
 	return mark, exists
 }

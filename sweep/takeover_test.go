@@ -75,17 +75,32 @@ func TestAMergeThatIsLostWithItsLockIsTakenOver(t *testing.T) {
 	sameResults(t, "past the lock", out, want)
 }
 
-func TestAPartWarnsOfAnotherSweepInItsOutput(t *testing.T) {
+func TestAPartLeavesTheResultsToALaterSweep(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
-	out := t.TempDir()
-	var parts []*child
-	for i := range 2 {
-		s := hogSweep(t, "replications: 2", fmt.Sprint("seed=", i))
-		part, _ := startHeld(t, order{Spec: s.Spec, Out: out, Part: Part{i, 2}, LostAfter: time.Second / 5}, nil)
-		parts = append(parts, part)
-	}
-	for _, part := range parts {
-		await(t, "the warning", func() bool { return strings.Contains(part.said(), "does not share its runs with this part") })
+	later, want := hogSweep(t, "replications: 3"), t.TempDir()
+	ran(t, later, Options{Out: want, Workers: 1})
+	for _, isSuspended := range []bool{true, false} {
+		out := t.TempDir()
+		part := func(s *Sweep, i int) order {
+			return order{Spec: s.Spec, Out: out, Part: Part{i, 2}, LostAfter: time.Second / 5}
+		}
+		old, open := startHeld(t, part(hogSweep(t, "replications: 2"), 0), nil)
+		if isSuspended {
+			check(t, old.Process.Signal(syscall.SIGSTOP))
+			startChild(t, part(later, 1), nil).succeeds(t)
+			open()
+			check(t, old.Process.Signal(syscall.SIGCONT))
+			await(t, "the end of the earlier part", old.hasEnded)
+		} else {
+			other, open := startHeld(t, part(later, 1), nil)
+			await(t, "the end of the earlier part", old.hasEnded)
+			open()
+			other.succeeds(t)
+		}
+		if old.ProcessState.Success() || !strings.Contains(old.said(), "has started in") {
+			t.Errorf("%v: %s", old.ProcessState, old.said())
+		}
+		sameResults(t, "the later sweep", out, want)
 	}
 }

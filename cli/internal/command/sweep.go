@@ -354,7 +354,9 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 		e.life.attempt.SetUnmerged()
 	}
 	runs := fmt.Sprintf("%s runs", summary.Group(uint64(last.Done)))
-	if last.Reused > 0 {
+	if last.Reused > 0 && o.Merge && result != nil {
+		runs += fmt.Sprintf(" (%s already stored, or from other parts)", summary.Group(uint64(last.Reused)))
+	} else if last.Reused > 0 && !o.Merge {
 		runs += fmt.Sprintf(" (%s already stored)", summary.Group(uint64(last.Reused)))
 	}
 	if result != nil && f.format.Text != "json" {
@@ -468,7 +470,8 @@ of a single machine. If the requested precision needs more runs than the parts h
 		}
 		defer parts.Close()
 		if parts.HaveClaimed && len(parts.Unfinished) > 0 && !complete {
-			return usage.Errorf("the parts are unfinished: start any of them again, or add --complete to run the rest here")
+			return usage.Errorf("the parts are unfinished, and status tells why: start any of them again, " +
+				"or add --complete to run the rest here")
 		}
 		if old := parts.Outdated; len(old) > 0 && !complete {
 			return usage.Errorf("%d of %d parts, such as %v, ran with a different scenario, input file, seed, sweep setting "+

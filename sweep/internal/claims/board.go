@@ -79,7 +79,11 @@ func (c *Crew) look(ctx context.Context) error {
 		return err
 	}
 	c.board = board{sizes: sizes, claims: map[string]stretch{}, marks: map[string]mark{}}
-	c.observePulses()
+	if hasStranger := c.observePulses(); hasStranger {
+		if err := c.OnStranger(ctx); err != nil {
+			return err
+		}
+	}
 	if err := c.readRound(ctx); err != nil || c.line == nil {
 		return err
 	}
@@ -162,8 +166,9 @@ func numbersBefore(name, suffix string) (numbers []int) {
 }
 
 // observePulses updates the pulses. One look adds at most half of LostAfter to a silence, so that
-// neither an outage of the store nor a suspension of all parts makes one of them seem lost.
-func (c *Crew) observePulses() {
+// neither an outage of the store nor a suspension of all parts makes one of them seem lost. It reports
+// whether a process outside the crew has beaten.
+func (c *Crew) observePulses() (hasStranger bool) {
 	now, pulses := time.Now(), map[string]pulse{}
 	for name, size := range c.board.sizes {
 		member, isBeat := strings.CutSuffix(name, BeatSuffix)
@@ -176,16 +181,15 @@ func (c *Crew) observePulses() {
 		case size != p.size:
 			p.hasBeaten = true
 			p.silent = 0
+			hasStranger = hasStranger || !c.isOfCrew(member)
 		default:
 			p.silent += min(now.Sub(c.looked), c.LostAfter/2)
 		}
 		p.size = size
 		pulses[member] = p
-		if p.hasBeaten && !c.isOfCrew(member) {
-			c.warnOfStranger()
-		}
 	}
 	c.pulses, c.looked = pulses, now
+	return hasStranger
 }
 
 func (c *Crew) isOfCrew(member string) bool { return strings.HasPrefix(member, c.Crew+"-") }

@@ -41,8 +41,8 @@ type Options struct {
 	// Retries reports whether to go on after an error. failingFor is 0 while runs are in progress.
 	Retries func(err error, failingFor time.Duration) bool
 	Notify  func(string)
-	// OnStranger is called once if a process that is not of the crew works in the store.
-	OnStranger func()
+	// OnStranger is called whenever a process that is not of the crew is seen to work in the store.
+	OnStranger func(context.Context) error
 	// OnWaiting is told whether the part has been without work for a while.
 	OnWaiting func(bool)
 }
@@ -78,10 +78,9 @@ const (
 type Crew struct {
 	Options
 	// name is that of the part's heartbeat, and of the holder in its claims.
-	name           string
-	joined         time.Time
-	endBeat        func(context.Context, bool)
-	warnOfStranger func()
+	name    string
+	joined  time.Time
+	endBeat func(context.Context, bool)
 
 	board  board
 	pulses map[string]pulse
@@ -117,14 +116,15 @@ type Crew struct {
 	isWaiting    bool
 
 	mu sync.Mutex
-	// hand, marked and total are for Progress.
+	// The other fields are for Progress.
 	hand          *hand
 	marked, total int
+	isLast        bool
 }
 
 // Join starts the heartbeat of a part. Unless it fails, the caller must call Leave.
 func Join(ctx context.Context, o Options) (*Crew, error) {
-	c := &Crew{Options: o, joined: time.Now(), idleSince: time.Now(), warnOfStranger: sync.OnceFunc(o.OnStranger)}
+	c := &Crew{Options: o, joined: time.Now(), idleSince: time.Now()}
 	c.spent = map[string]time.Time{}
 	c.name = fmt.Sprintf("%s-%dof%d-%s", o.Crew, o.Index, o.Of, o.Job)
 	if err := c.look(ctx); err != nil {
@@ -248,15 +248,15 @@ func (c *Crew) Leave(ctx context.Context) {
 }
 
 // Progress returns how many runs the sweep has, and how many the present round lacks, as far as this
-// part knows. Both are 0 before it has seen a round.
-func (c *Crew) Progress() (done, left int) {
+// part knows. Both are 0 before it has seen a round. isLast is Round.IsLast.
+func (c *Crew) Progress() (done, left int, isLast bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	done = c.marked
 	if c.hand != nil {
 		done = min(done+c.hand.unmarked(), c.total)
 	}
-	return done, c.total - done
+	return done, c.total - done, c.isLast
 }
 
 func (c *Crew) noteProgress(h *hand) {
@@ -265,5 +265,6 @@ func (c *Crew) noteProgress(h *hand) {
 	c.hand = h
 	if l := c.line; l != nil {
 		c.marked, c.total = l.Before+l.ran.size(), l.Before+l.length()
+		c.isLast = l.IsLast
 	}
 }

@@ -27,7 +27,7 @@ const (
 type Member struct {
 	// Rule is that of its sweep.
 	Rule string `json:"rule"`
-	// Part is "I/N" or "I", or "" for a whole sweep.
+	// Part names the part, and is "" for a whole sweep.
 	Part    string `json:"part"`
 	Host    string `json:"host"`
 	Workers int    `json:"workers"`

@@ -247,7 +247,7 @@ func (w *world) start(tb testing.TB, i, n int, slowness float64) *process {
 			defer w.mu.Unlock()
 			w.said = append(w.said, text)
 		},
-		OnStranger: func() { tb.Error("a stranger") }, OnWaiting: func(bool) {},
+		OnStranger: func(context.Context) error { panic("a stranger") }, OnWaiting: func(bool) {},
 	}
 	w.parts.Go(func() {
 		defer close(p.exited)
