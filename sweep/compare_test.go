@@ -231,7 +231,9 @@ func TestAnswersAreTheSameHoweverTheSweepRuns(t *testing.T) {
 	same("parts in a store", out)
 
 	files, _ := filepath.Glob(filepath.Join(out, ledgerDir, "*.rows"))
-	check(t, os.Truncate(files[0], 5000)) // as a kill leaves it
+	size := func(path string) int { return len(content(t, filepath.Dir(path), filepath.Base(path))) }
+	largest := slices.MaxFunc(files, func(a, b string) int { return size(a) - size(b) })
+	check(t, os.Truncate(largest, int64(size(largest)/3))) // as a kill leaves it
 	if _, last := ran(t, s, Options{Out: out, Workers: 3}); last.Reused == 0 || last.Reused == last.Done {
 		t.Errorf("%+v", last)
 	}

@@ -22,7 +22,9 @@ import (
 
 const (
 	defaultLostAfter = time.Minute
-	sameForAll       = "give all parts --merge, and the same program, scenario, input files, seed and sweep settings"
+	// mostFruitlessLeads is how often in a row a part may lose the lead without having computed a run.
+	mostFruitlessLeads = 10
+	sameForAll         = "give all parts --merge, and the same program, scenario, input files, seed and sweep settings"
 )
 
 // crewPart is a part with Merge, which claims its runs; see package claims. It follows until the crew
@@ -54,7 +56,8 @@ func (p *crewPart) run(ctx context.Context) (*Summary, error) {
 		return nil, err
 	}
 	defer p.crew.Leave(ctx)
-	for {
+	for fruitless := 0; fruitless < mostFruitlessLeads; fruitless++ {
+		before := p.ownProgress(false).Done
 		outcome, err := p.follow(ctx)
 		if outcome == claims.Ended {
 			attempts.FromContext(ctx).SetComplete()
@@ -74,8 +77,12 @@ func (p *crewPart) run(ctx context.Context) (*Summary, error) {
 			return result, p.crew.End(ctx)
 		case !errors.Is(err, claims.ErrDeposed):
 			return result, err
+		case p.ownProgress(false).Done > before:
+			fruitless = 0
 		}
 	}
+	return nil, &StoreError{fmt.Errorf("%s does not show the claims that this part has just written: "+
+		"use a store that lists and returns new files at once, or run the parts without --merge", p.shownOut())}
 }
 
 func (p *crewPart) join(ctx context.Context) (err error) {

@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"path/filepath"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -16,15 +17,31 @@ import (
 	"github.com/simnode/simnode/internal/base/tier"
 )
 
-// storeThat returns the URL of a store that keeps nothing, and lets answer handle a request first.
+// storeThat returns the URL of a store that lets answer handle a request first.
 func storeThat(t *testing.T, answer func(http.ResponseWriter, *http.Request) (handled bool)) string {
+	var objects sync.Map
 	store := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		_, _ = io.Copy(io.Discard, r.Body)
+		body, _ := io.ReadAll(r.Body)
+		key := strings.TrimPrefix(r.URL.Path, "/bucket/")
+		content, exists := objects.Load(key)
 		switch {
 		case answer(w, r):
 		case r.URL.Query().Has("list-type"):
-			fmt.Fprint(w, "<ListBucketResult/>")
-		case r.Method != http.MethodPut:
+			fmt.Fprint(w, "<ListBucketResult>")
+			for key, content := range objects.Range {
+				if strings.HasPrefix(key.(string), r.URL.Query().Get("prefix")) {
+					fmt.Fprintf(w, "<Contents><Key>%s</Key><Size>%d</Size></Contents>", key, len(content.([]byte)))
+				}
+			}
+			fmt.Fprint(w, "</ListBucketResult>")
+		case r.Method == http.MethodPut:
+			objects.Store(key, body)
+		case r.Method == http.MethodDelete:
+			objects.Delete(key)
+		case exists:
+			w.Header().Set("Content-Length", fmt.Sprint(len(content.([]byte))))
+			_, _ = w.Write(content.([]byte))
+		default:
 			w.WriteHeader(http.StatusNotFound)
 		}
 	}))
@@ -39,28 +56,45 @@ func fakeCredentials(tmp string) []string {
 func TestASignalEndsASweepWhoseStoreHangs(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
-	var hangs atomic.Bool
-	out := storeThat(t, func(_ http.ResponseWriter, r *http.Request) bool {
-		if !hangs.Load() && !strings.HasSuffix(r.URL.Path, ".rows") {
-			return false
+	for _, args := range []string{"--replications 6 --part 0/2", "--replications 1 --part 0/2 --merge"} {
+		var hangs atomic.Bool
+		out := storeThat(t, func(_ http.ResponseWriter, r *http.Request) bool {
+			if !hangs.Load() && !strings.HasSuffix(r.URL.Path, ".rows") {
+				return false
+			}
+			hangs.Store(true)
+			<-r.Context().Done()
+			return true
+		})
+		runs := 3
+		if strings.Contains(args, "--merge") {
+			runs = 1
 		}
-		hangs.Store(true)
-		<-r.Context().Done()
-		return true
-	})
+		dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\n"})
+		cmd, _, errs := process(t, dir, fakeCredentials(dir), append(strings.Fields("sweep s.yaml "+args), "--out", out)...)
+		if err := cmd.Start(); err != nil {
+			t.Fatal(err)
+		}
+		kept := func() int {
+			dirs, _ := filepath.Glob(filepath.Join(dir, "simnode-sweep-*"))
+			return rowsStored(strings.Join(dirs, ""))
+		}
+		eventually(t, func() bool { return hangs.Load() && kept() == runs })
+		_ = cmd.Process.Signal(syscall.SIGTERM)
+		code := exitCode(cmd.Wait())
+		if code != Stopped || !strings.Contains(errs.String(), fmt.Sprint(runs, " finished runs are not stored")) || kept() != runs {
+			t.Errorf("%s: exit %d, %d rows kept: %s", args, code, kept(), errs)
+		}
+	}
+}
+
+func TestAPartGivesUpOnAStoreThatKeepsNothing(t *testing.T) {
+	t.Parallel()
+	out := storeThat(t, func(_ http.ResponseWriter, r *http.Request) bool { return r.Method == http.MethodPut })
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\n"})
-	cmd, _, errs := process(t, dir, fakeCredentials(dir), "sweep", "s.yaml", "--replications", "6", "--part", "0/2", "--merge", "--out", out)
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	kept := func() int {
-		dirs, _ := filepath.Glob(filepath.Join(dir, "simnode-sweep-*"))
-		return rowsStored(strings.Join(dirs, ""))
-	}
-	eventually(t, func() bool { return hangs.Load() && kept() == 3 })
-	_ = cmd.Process.Signal(syscall.SIGTERM)
-	if code := exitCode(cmd.Wait()); code != Stopped || !strings.Contains(errs.String(), "3 finished runs are not stored") || kept() != 3 {
-		t.Errorf("exit %d, %d rows kept: %s", code, kept(), errs)
+	cmd, _, errs := process(t, dir, fakeCredentials(dir), "sweep", "s.yaml", "--part", "0/2", "--merge", "--out", out)
+	if code := exitCode(cmd.Run()); code != DiskHangs || !strings.Contains(errs.String(), "does not show") {
+		t.Errorf("exit %d: %s", code, errs)
 	}
 }
 
