@@ -11,6 +11,9 @@ import (
 // A row with Unrepeatable shows that a worker carries values from run to run. Any row of a used
 // worker may then be wrong, and is hidden.
 
+// confirmsKey is in the JSON of each row with Confirms.
+const confirmsKey = `"confirms":{`
+
 // errOvertaken ends a pass of a Drive that has counted rows which are now hidden.
 var errOvertaken = errors.New("the sweep must start again with a worker for each run")
 
@@ -39,7 +42,7 @@ func (v *Review) noteVerdict(r Row) {
 // noteStored is noteVerdict for the JSON of a row.
 func (v *Review) noteStored(data []byte) {
 	// Decoding every row would be slow.
-	if !bytes.Contains(data, []byte(`"unrepeatable":[`)) && !bytes.Contains(data, []byte(`"confirms":{`)) {
+	if !bytes.Contains(data, []byte(`"unrepeatable":[`)) && !bytes.Contains(data, []byte(confirmsKey)) {
 		return
 	}
 	var r Row

@@ -62,6 +62,9 @@ func (p *crewPart) run(ctx context.Context) (*Summary, error) {
 		if outcome == claims.Ended {
 			attempts.FromContext(ctx).SetComplete()
 		}
+		if outcome == claims.Ended && err == nil && p.JSON != nil {
+			err = store.Get(ctx, summary.File, p.JSON)
+		}
 		if err != nil || outcome != claims.Leads {
 			p.Progress(p.ownProgress(outcome == claims.Ended))
 			return nil, err

@@ -86,7 +86,7 @@ func (p *outputStore) hasOrigin(id string) bool {
 func (e *execution) putOrigin(ctx context.Context) error {
 	name := e.id + originSuffix
 	if e.store.hasOrigin(e.id) {
-		return e.narrowSpec(name)
+		return e.narrowSpecs()
 	}
 	began := origin{Spec: e.Spec, Fork: e.Spec.forkHash()}
 	began.Spec.Fork = nil

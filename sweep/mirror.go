@@ -163,13 +163,13 @@ func (m *mirror) send(ctx context.Context) error {
 	return nil
 }
 
-// unsent counts the rows in the closed files that the store lacks.
+// unsent counts the runs in the closed files that the store lacks.
 func (m *mirror) unsent() (rows int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for _, name := range m.ledger.closedFiles()[m.sent:] {
 		data, _ := os.ReadFile(filepath.Join(m.ledger.dir, name))
-		rows += bytes.Count(data, []byte("\n"))
+		rows += bytes.Count(data, []byte("\n")) - bytes.Count(data, []byte(confirmsKey))
 	}
 	return rows
 }

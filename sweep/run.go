@@ -44,7 +44,7 @@ type Options struct {
 	// Brief saves memory: the returned Summary has Params and Outputs only for the points that Page
 	// and the text form of Print show. The files are complete.
 	Brief bool
-	// JSON, unless nil, gets a copy of summary.json once that is written.
+	// JSON, unless nil, gets a copy of summary.json once that is written, also by another part.
 	JSON io.Writer
 	// Progress is called several times a second and at the end.
 	Progress func(Progress)

@@ -214,18 +214,25 @@ func (e *execution) writeSpec(ctx context.Context, name string, v any, hasFork b
 	return storeError(stored.SyncDir(dir))
 }
 
-// narrowSpec makes a stored Spec no easier to read than the user's files are now.
-func (e *execution) narrowSpec(name string) error {
-	path := filepath.Join(e.Out, ledgerDir, name)
-	info, err := os.Stat(path)
-	if err != nil { // as in an object store
+// narrowSpecs makes the stored Specs no easier to read than the user's files are now.
+func (e *execution) narrowSpecs() error {
+	if archive.IsURL(e.Out) {
 		return nil
 	}
 	mode, err := e.modeOfSpec()
-	if err == nil && info.Mode()&^mode != 0 {
-		_ = os.Chmod(path, info.Mode()&mode) // The file of another user is that user's to protect.
+	if err != nil {
+		return err
 	}
-	return err
+	for name := range e.store.sizes {
+		if !slices.Contains([]string{originSuffix, outlineSuffix, ".sweep"}, filepath.Ext(name)) {
+			continue
+		}
+		path := filepath.Join(e.Out, ledgerDir, name)
+		if info, err := os.Stat(path); err == nil && info.Mode()&^mode != 0 {
+			_ = os.Chmod(path, info.Mode()&mode) // The file of another user is that user's to protect.
+		}
+	}
+	return nil
 }
 
 func (e *execution) modeOfSpec() (fs.FileMode, error) {

@@ -19,6 +19,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/formats/written"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
@@ -157,6 +158,8 @@ func TestJSONHasFixedKeysInOrder(t *testing.T) {
 	r := simnode(t.Context(), "run", filepath.Base(file), "--regions", "3", "--workers", "2", "-o", "json")
 	got := regexp.MustCompile(`"digest": "[0-9a-f]{16}"`).ReplaceAllString(mask(r.stdout), `"digest": "D"`)
 	got = regexp.MustCompile(`"events": [0-9]+`).ReplaceAllString(got, `"events": E`)
+	got = regexp.MustCompile(`"(simnode|package|revision|source|go|flags)": ".+"`).ReplaceAllString(got, `"$1": "X"`)
+	got = strings.ReplaceAll(got, version.Build(), "B")
 	const want = `{
   "scenario": "probe.yaml",
   "model": "probe",
@@ -188,6 +191,20 @@ func TestJSONHasFixedKeysInOrder(t *testing.T) {
     "text": "a<b"
   },
   "limit": {},
+  "programs": [
+    {
+      "builds": [
+        "B"
+      ],
+      "simnode": "X",
+      "module": "github.com/simnode/simnode",
+      "package": "X",
+      "revision": "X",
+      "source": "X",
+      "go": "X",
+      "flags": "X"
+    }
+  ],
   "random": true
 }
 `

@@ -157,6 +157,7 @@ func (k *smallCluster) Submit(ctx context.Context, s api.Submission) (string, er
 		}
 	}
 	run := summary.Run{Scenario: sc, Name: sc.Path, Dir: dir, Level: level, Regions: options.Regions, Workers: 1, Recorder: rec, Outcome: out, Wall: time.Since(start)}
+	_, run.Programs = version.Trace([]string{version.Build()}, nil)
 	sum, err := run.Write()
 	if err != nil {
 		return "", err

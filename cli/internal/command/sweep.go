@@ -380,6 +380,8 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 		return &rank.Error{Err: err} // the storage failed; another pod may succeed
 	case err != nil:
 		return err
+	case result == nil && f.format.Text == "json" && last.IsMerged:
+		return nil // It has printed the summary that another part has written.
 	case result == nil && f.format.Text == "json":
 		return e.PrintJSON(map[string]any{"part": o.Part, "runs": last.Done, "reused": last.Reused, "failed": last.Failed})
 	case result == nil && last.IsMerged:

@@ -44,6 +44,8 @@ func fileWriters() []fileWriter {
 			line: "sweep IN/s.yaml --replications 2 --set sweep.keep_tables=[rows] --out . --runs-csv runs.csv"},
 		{line: "sweep IN/s.yaml --replications 2 --part 0/1 --merge --out ."},
 		{flags: []string{"sweep merge --out"}, line: "sweep merge IN/parts --out ."},
+		{line: "results IN/parts --out ."},
+		{flags: []string{"status --usage-csv"}, line: "status IN/parts --usage-csv usage.csv"},
 		{flags: []string{"submit --out"}, line: "submit IN/s.yaml --watch --out ."},
 		{flags: []string{"results --out"}, line: "results job-1 --out ."},
 		{flags: []string{"node --out"}, line: "node --job IN/s.yaml " + node + " --data NEW --archive NEW --out ."},
