@@ -308,11 +308,8 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	if d.family, err = checks.openFamily(ctx, adopt); err != nil {
 		return nil, err
 	}
-	// Any machine can merge the rows of one executable, as long as it adds no rows.
-	if !merging || len(e.samples) > 1 {
-		if err := check(); err != nil {
-			return nil, err
-		}
+	if err := e.checkAtStart(check, merging); err != nil {
+		return nil, err
 	}
 	if err := e.begin(ctx, d, merging); err != nil {
 		return nil, err

@@ -157,3 +157,40 @@ func TestResultsShowOnlyTheParametersThatTheirRunsHad(t *testing.T) {
 		}
 	}
 }
+
+func TestAMergeWithOtherParametersMustPassTheSpotCheck(t *testing.T) {
+	type earlier struct {
+		Mean float64 `default:"10"`
+	}
+	// The workers have only the models of testModels, so the earlier model only packs the sweep.
+	path := filepath.Join(t.TempDir(), "s.yaml")
+	check(t, os.WriteFile(path, []byte("model: dice\nsweep: {replications: 2}"), 0o600))
+	packed, err := Load(t.Context(), Spec{Name: path}, diceWith[earlier]())
+	check(t, err)
+	s, err := Open(packed.Spec, testModels())
+	check(t, err)
+	out := t.TempDir()
+	ran(t, s, Options{Out: out, Part: Part{0, 1}, Workers: 1})
+	attribute(t, out, "a")
+	results := func(models []sim.Model) error {
+		_, err := watching(t, out, models).WriteResults(t.Context(), "", func(string) {})
+		return err
+	}
+	// No spot check has compared the program that started last with the one that began.
+	wantRefusal(t, results(diceWith[earlier]()), "has gained params.work")
+
+	t.Setenv("DICE_EDIT", "yes")
+	parts, err := FindParts(t.Context(), []string{out}, testModels())
+	check(t, err)
+	defer parts.Close()
+	_, err = parts.Merge(t.Context(), Options{Out: out, Workers: 1})
+	wantRefusal(t, err, "has gained params.work", "use that program")
+	wantRefusal(t, results(testModels()), "has gained params.work")
+
+	t.Setenv("DICE_EDIT", "")
+	if _, p := mergeIn(t, out); p.Reused != 2 {
+		t.Errorf("with the same results: %+v", p)
+	}
+	check(t, results(testModels()))
+	check(t, results(diceWith[earlier]()))
+}

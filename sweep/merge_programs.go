@@ -4,8 +4,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/simnode/simnode/internal/archive/turns"
+	"github.com/simnode/simnode/usage"
 )
 
 // chooseRows decides which builds' parts are merged, and hides all other rows. markers belong to
@@ -43,6 +45,20 @@ func (s *Sweep) changedParameters() []string {
 		return nil
 	}
 	return s.Template.ChangedParameters
+}
+
+// checkAtStart makes the spot check unless it can wait for the first new row. Any machine can merge
+// the rows of one executable, if the results then show the parameters that those rows had.
+func (e *execution) checkAtStart(check func() error, merging bool) error {
+	changes := e.changedParameters()
+	if merging && len(e.samples) <= 1 && len(changes) == 0 {
+		return nil
+	}
+	err := check()
+	if usage.Is(err) && len(changes) > 0 {
+		return usage.Errorf("the sweep began with other parameters (%s), and %w", strings.Join(changes, "; "), err)
+	}
+	return err
 }
 
 // announceOwnRows tells the user if Out already has rows of this program, which the merge will use

@@ -465,6 +465,7 @@ of a single machine. If the requested precision needs more runs than the parts h
 	cmd.Flags().StringVar(&f.options.Out, "out", "", "output directory or object store `WHERE` (default: the source if there is only one, else out/NAME-sweep)")
 	cmd.Flags().BoolVar(&complete, "complete", false, "also perform the remaining runs of unfinished parts on this machine")
 	cmd.Flags().BoolVar(&f.quiet, "no-progress", false, "do not show progress")
+	e.AddSummaryFlags(cmd)
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
 		parts, err := sweep.FindParts(cmd.Context(), args, e.Models)
 		if err != nil {

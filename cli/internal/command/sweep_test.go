@@ -109,6 +109,7 @@ func TestSweepCommands(t *testing.T) {
 		{"sweep merge a", BadUsage, "1 of 2 parts are missing"},
 		{"sweep merge a --complete", Done, "30 runs (15 already stored)"},
 		{"sweep merge a", Done, "30 runs (30 already stored)"},
+		{"sweep merge a --strict --full", Done, "30 runs (30 already stored)"},
 		{"sweep merge a --complete", Done, "\nreport     " + filepath.Join("a", "report.html") + "\n"},
 		{"run s.yaml --data d --checkpoint-every-sim 1s --pace 30 --keep 20", Done, ""},
 		{"sweep s.yaml --from d@1 --vary end=20s,30s --replications 4", Done, "8 runs"},

@@ -79,9 +79,9 @@ func TestRunOfAFitOpensInTheView(t *testing.T) {
 	}
 	var row sweep.Row
 	r := simnode(t.Context(), "sweep", out, "--only", "7:1")
+	r.stderr = strings.TrimPrefix(r.stderr, "simnode: the repeat agrees with the results in "+out+" in run 7:1\n")
 	decode(t, r, &row)
-	if !strings.Contains(strings.Split(string(table), "\n")[16], row.Digest) ||
-		r.stderr != "simnode: the repeat agrees with the results in "+out+" in run 7:1\n" {
+	if !strings.Contains(strings.Split(string(table), "\n")[16], row.Digest) || r.stderr != "" {
 		t.Fatalf("%+v is not the last run of\n%s", r, table)
 	}
 	v := startView(t, 0, "sweep", out, "--only", "7:1", "--view=127.0.0.1:0")
