@@ -54,13 +54,16 @@ func (d *Drive) shownBuilds(builds []Build) []string {
 	return d.sortedHashes(builds)
 }
 
-// sameResults reports whether two rows have the same results. was is a successful run, and now is
-// its repetition.
+// sameResults reports whether two rows have the same results, apart from their tables. was is a
+// successful run, and now is its repetition.
 func (s *Sweep) sameResults(was, now Row) bool {
-	same := now.Digest == was.Digest
+	same := now.Digest == was.Digest && differingRecords(was, now) == nil
 	for name, v := range now.Outputs {
 		old, had := was.Outputs[name]
 		same = same && (old == v || (!had && s.names(name)))
+		if sign, isKnown := was.Infinite[name]; isKnown { // Older rows do not tell infinity from NaN.
+			same = same && sign == now.Infinite[name]
+		}
 	}
 	return same
 }
@@ -79,7 +82,10 @@ func (s *Sweep) CheckRepetition(was, now Row) error {
 	case was.Arithmetic != "" && was.Arithmetic != now.Arithmetic:
 		return usage.Errorf("its program has the floating-point results of architecture %s, and the "+
 			"sweep those of %s: %s", now.Arithmetic, was.Arithmetic, arithmetic.Remedy)
-	case s.sameResults(was, now), was.predates(now.Corrections):
+	case was.predates(now.Corrections):
+		return nil
+	// The files of tables are not at hand. Only a correction changes those of a built-in model.
+	case s.sameResults(was, now) && (otherFiles(was, now) == nil || !s.isOwnModel()):
 		return nil
 	}
 	return usage.Errorf("its program (%v) gets different results in %s than %v: use that program",

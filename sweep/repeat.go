@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -246,30 +245,12 @@ func differencesOf(a, b Row) []string {
 	if a.Digest != b.Digest {
 		names = append(names, "the digest")
 	}
-	// Another build may store the same records in another form.
-	if a.Build == b.Build {
+	if a.Build == b.Build { // The spot check compares the records of two builds.
 		names = append(names, differingRecords(a, b)...)
-	}
-	slices.Sort(names)
-	return names[:min(len(names), maxDifferences)]
-}
-
-// differingRecords is differencesOf for series, tables and traffic.
-func differingRecords(a, b Row) (names []string) {
-	for name, curve := range a.Curves {
-		other, inBoth := b.Curves[name]
-		if inBoth && curve.End == other.End && !reflect.DeepEqual(curve, other) {
-			names = append(names, "the series "+name)
-		}
-	}
-	for _, f := range b.Tables {
-		inBoth := slices.ContainsFunc(a.Tables, func(other TableFile) bool { return other.Table == f.Table })
-		if inBoth && !slices.Contains(a.Tables, f) {
+		for _, f := range otherFiles(a, b) {
 			names = append(names, "the table "+f.Table)
 		}
 	}
-	if len(a.Flows) > 0 && len(b.Flows) > 0 && !reflect.DeepEqual(a.Flows, b.Flows) {
-		names = append(names, "the traffic of links")
-	}
-	return names
+	slices.Sort(names)
+	return names[:min(len(names), maxDifferences)]
 }

@@ -33,6 +33,8 @@ const (
 // the sweeps with one id. It keeps a restart from repeating a check, which could use up all the
 // time that the restart has.
 type passedChecks struct {
+	// Compared stands for the outputs, curves and tables that the checks have compared.
+	Compared string `json:"compared,omitempty"`
 	// Points lists, by build, the points that need no further check.
 	Points map[string][]int `json:"points"`
 	// Differs is Drive.differs.
@@ -70,12 +72,17 @@ type checkKey struct {
 
 func (e *execution) newChecker(ctx context.Context, d *Drive) (*checker, error) {
 	c := &checker{execution: e, drive: d, verdicts: map[checkKey]func() error{}}
+	compared := fingerprint(e.wanted, e.followed, e.KeepTables)
+	c.passed.Compared = compared
 	if _, exists := e.store.sizes[c.file()]; !exists {
 		return c, nil
 	}
 	// A file that is damaged costs only another check.
 	if err := e.store.read(ctx, c.file(), &c.passed); isStoreFailure(err) {
 		return nil, err
+	}
+	if c.passed.Compared != compared {
+		c.passed = passedChecks{Compared: compared}
 	}
 	for build, points := range c.passed.Points {
 		for _, point := range points {
@@ -213,7 +220,7 @@ func (c *checker) affords(build string) bool {
 // before a correction of the model may differ.
 func (c *checker) compare(ctx context.Context, key checkKey, was Row) error {
 	began := time.Now()
-	now, err := c.repeat(ctx, was)
+	now, isSame, err := c.repeatAndCompare(ctx, was)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.spent += time.Since(began)
@@ -227,7 +234,7 @@ func (c *checker) compare(ctx context.Context, key checkKey, was Row) error {
 		return usage.Errorf("%s has runs of another program, and replication %d of point %d, repeated to "+
 			"compare them, failed: %s; raise it, or %w",
 			c.Out, was.Replication, was.Point, now.Error, c.startOver())
-	case c.sameResults(was, now):
+	case isSame:
 	case was.predates(len(c.Template.Model.Corrections)):
 		c.passed.Differs = true
 	default:
@@ -291,14 +298,23 @@ func (c *checker) checkInputs(ctx context.Context) error {
 	if was == nil || was.predates(len(c.Template.Model.Corrections)) {
 		return err // The summary already says that an older run may differ.
 	}
-	now, err := c.repeat(ctx, *was)
-	if err != nil || now.Timeout > 0 || c.sameResults(*was, now) {
+	now, isSame, err := c.repeatAndCompare(ctx, *was)
+	if err != nil || now.Timeout > 0 || isSame {
 		return err
 	}
 	return usage.Errorf("the runs in %s are out of date: %s now gives other results. The model may "+
 		"depend on the clock, or read a file that has changed, which a sweep notices only if the file "+
 		"is a parameter of type sim.File; for the present results, %w",
 		c.shownOut(), was.name(), c.discardRuns())
+}
+
+// repeatAndCompare runs a stored replication again, and reports whether all its results are the same.
+func (c *checker) repeatAndCompare(ctx context.Context, was Row) (now Row, isSame bool, err error) {
+	if now, err = c.repeat(ctx, was); err != nil || !c.sameResults(was, now) {
+		return now, false, err
+	}
+	isSame, err = c.tables.sameTables(ctx, was, now)
+	return now, isSame, err
 }
 
 // repeat runs a stored replication again.

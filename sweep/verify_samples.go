@@ -44,11 +44,12 @@ func spreadOut(sorted []int) []int {
 
 // sampleOf returns a row of a point in some spans that has succeeded, counts and is not outdated,
 // or nil. It passes over a row whose place a preferred build has taken: no result uses that row, and
-// a mended model should differ from it.
+// a mended model should differ from it. It prefers a row that has all that the sweep now asks for.
 func (c *checker) sampleOf(ctx context.Context, point int, spans []span) (*Row, error) {
 	l := c.ledger
 	// bestRanks holds the results of c.bestRanks, by block.
 	bestRanks := map[int]map[int]int{}
+	var incomplete *Row
 	for _, s := range spans {
 		content, err := l.read(s)
 		if err != nil {
@@ -63,21 +64,36 @@ func (c *checker) sampleOf(ctx context.Context, point int, spans []span) (*Row, 
 			if r.rank = l.counted.rank(r, s.name, l.roundsSums); r.rank < 0 || l.review.IsOutdated(r) {
 				continue
 			}
-			if l.counted.isOwn(r) {
-				return &r, nil
+			isComplete := c.isComplete(r)
+			if !isComplete && incomplete != nil {
+				continue
 			}
-			block := r.Replication / spanSize
-			if bestRanks[block] == nil {
-				if bestRanks[block], err = c.bestRanks(ctx, point, block); err != nil {
-					return nil, err
+			if !l.counted.isOwn(r) {
+				block := r.Replication / spanSize
+				if bestRanks[block] == nil {
+					if bestRanks[block], err = c.bestRanks(ctx, point, block); err != nil {
+						return nil, err
+					}
+				}
+				if best, isRead := bestRanks[block][r.Replication]; isRead && r.rank > best {
+					continue
 				}
 			}
-			if best, isRead := bestRanks[block][r.Replication]; !isRead || r.rank <= best {
+			if isComplete {
 				return &r, nil
 			}
+			incomplete = &r
 		}
 	}
-	return nil, nil
+	return incomplete, nil
+}
+
+// isComplete reports whether a successful row has the outputs, curves and tables of the sweep.
+func (s *Sweep) isComplete(r Row) bool {
+	isMissing := func(table string) bool {
+		return !slices.ContainsFunc(r.Tables, func(f TableFile) bool { return f.Table == table })
+	}
+	return s.reusable(r) && !slices.ContainsFunc(s.KeepTables, isMissing)
 }
 
 // bestRanks returns the rank of the preferred row, in any design, for the replications in a block.
