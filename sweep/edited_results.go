@@ -168,6 +168,7 @@ func (w *rewriter) values(r Row, run formulas.Run) (values map[string]formulas.V
 	values = map[string]formulas.Value{}
 	keepsOnlyNamed := !run.IsWhole && !r.OnlyOwn
 	var needs []string
+	held := ", which they do not hold"
 	for _, entry := range w.now.Entries {
 		isStored := func(was formulas.Entry) bool { return was.Formula == entry.Formula && w.sweep.has(r, was.Name) }
 		if i := slices.IndexFunc(w.was.Entries, isStored); i >= 0 {
@@ -176,12 +177,23 @@ func (w *rewriter) values(r Row, run formulas.Run) (values map[string]formulas.V
 			values[entry.Name] = value
 		} else if !keepsOnlyNamed || w.sweep.shows(entry.Name) {
 			needs = append(needs, fmt.Sprintf("%s.%s needs %s", formulas.Key, entry.Name, lacks))
+			if w.hasUsed(r, run, lacks) {
+				held = ", which they hold at most within another formula"
+			}
 		}
 	}
 	if needs != nil {
-		return nil, strings.Join(needs, ", and ") + ", which they do not hold"
+		return nil, strings.Join(needs, ", and ") + held
 	}
 	return values, ""
+}
+
+// hasUsed reports whether a stored entry was computed from something that the row lacks.
+func (w *rewriter) hasUsed(r Row, run formulas.Run, lacking string) bool {
+	return slices.ContainsFunc(w.was.Entries, func(was formulas.Entry) bool {
+		_, lacks := was.Compute(run)
+		return lacks == lacking && w.sweep.has(r, was.Name)
+	})
 }
 
 // entry returns the stored value of an entry.

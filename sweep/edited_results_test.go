@@ -165,6 +165,7 @@ platforms: [{template: shop, count: 1000}, {template: shop, name: last}]
 		set                       []string
 	}{
 		{harbour, "a: calls", "b: stay.p90", "results.b needs a quantile of stay", nil},
+		{harbour, "b: stay.p90", "b: 2 * stay.p90", "quantile of stay, which they hold at most within another formula", nil},
 		{harbour, "a: calls", "b: stay.sd", "results.b needs stay.sd", nil},
 		{harbour, "a: calls", "b: stay.mean", "may warn of port.berths", nil},
 		{harbour, "b: calls", "b: sizes.of(5).count", "results.b needs sizes.of.5.count", many},
