@@ -2,9 +2,12 @@ package command
 
 import (
 	"context"
+	"os"
+	"path/filepath"
 
 	"github.com/simnode/simnode/cli/internal/repeat"
 	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/program/arithmetic"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/sweep"
@@ -12,7 +15,7 @@ import (
 
 // BeginRepeat notes the stored results that a command repeats, if its scenario is an as-run.yaml.
 // out is the place of the new results, if that is known. design is nil for a single run.
-func (e *Env) BeginRepeat(f *RunFlags, design *SweepFlags, out string, isRemote bool) {
+func (e *Env) BeginRepeat(f *RunFlags, design *SweepFlags, out string, isRemote bool) error {
 	c := repeat.Command{File: f.File, Out: out, IsRemote: isRemote,
 		Options: scenario.Options{Models: e.Models, Seed: f.Seed, End: f.End, Set: f.Set}}
 	c.HasParticipants = len(f.Participants) > 0 || len(f.live.feeds) > 0 || f.live.gateways.arguments() != ""
@@ -20,13 +23,30 @@ func (e *Env) BeginRepeat(f *RunFlags, design *SweepFlags, out string, isRemote 
 		c.Options.Vary = design.Spec.Vary
 		c.From = design.Spec.From
 	}
+	if err := c.CheckOut(); err != nil && f.Record != "off" {
+		return err
+	}
 	e.openOriginal(c)
+	return nil
 }
 
-// beginRepeatOfSweep is BeginRepeat for a sweep on this machine.
-func (e *Env) beginRepeatOfSweep(s sweep.Spec, out string) {
-	e.openOriginal(repeat.Command{File: s.Name, Out: out, From: s.From,
-		Options: scenario.Options{Models: e.Models, Seed: s.Seed, End: s.End, Set: s.Set, Vary: s.Vary}})
+// beginRepeatOfSweep is BeginRepeat for a sweep on this machine, without checkRepeatOfSweep.
+func (e *Env) beginRepeatOfSweep(s sweep.Spec, out string) { e.openOriginal(e.repeatOf(s, out)) }
+
+func (e *Env) repeatOf(s sweep.Spec, out string) repeat.Command {
+	return repeat.Command{File: s.Name, Out: out, From: s.From,
+		Options: scenario.Options{Models: e.Models, Seed: s.Seed, End: s.End, Set: s.Set, Vary: s.Vary}}
+}
+
+// checkRepeatOfSweep is repeat.Command.CheckOut for a sweep. It allows --fresh, and a sweep that
+// continues the stored runs, since the spot check guards those.
+func (e *Env) checkRepeatOfSweep(s *sweep.Sweep, f *SweepFlags) error {
+	_, err := os.Stat(filepath.Join(f.out(s), "ledger"))
+	continues := err == nil && (f.options.Resume || arithmetic.IsBuiltIn(s.Template.Model))
+	if continues || f.options.Fresh {
+		return nil
+	}
+	return e.repeatOf(s.Spec, f.out(s)).CheckOut()
 }
 
 func (e *Env) openOriginal(c repeat.Command) {

@@ -72,7 +72,10 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 74 disk or store 
 			return err
 		}
 		e.noteLists(f.Set)
-		e.BeginRepeat(f, nil, cmp.Or(f.Out, filepath.Join("out", session.ScenarioName(f.File))), false)
+		out := cmp.Or(f.Out, filepath.Join("out", session.ScenarioName(f.File)))
+		if err := e.BeginRepeat(f, nil, out, false); err != nil {
+			return err
+		}
 		return e.run(cmd.Context(), f, format.Text)
 	})
 	return cmd

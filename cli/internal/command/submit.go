@@ -96,7 +96,9 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 		f.Warn = e.Warn
 		e.refuseIfStrict(&f.Options)
 		f.Patience = cf.wait
-		e.BeginRepeat(f, design, f.Out, true)
+		if err := e.BeginRepeat(f, design, f.Out, true); err != nil {
+			return err
+		}
 		job, err := e.submitJob(cmd, c, name, f, design, once)
 		switch {
 		case err != nil:

@@ -223,6 +223,9 @@ func (e *Env) sweepFile(cmd *cobra.Command, f *SweepFlags, file string) (err err
 	if flags.Changed("only") {
 		return e.sweepOnly(ctx, s, f)
 	}
+	if err := e.checkRepeatOfSweep(s, f); err != nil {
+		return err
+	}
 	return e.runSweep(ctx, s, f, s.Run)
 }
 

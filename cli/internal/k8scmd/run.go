@@ -128,7 +128,9 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server 
 			}
 			lock.Close()
 		}
-		e.BeginRepeat(f.run, f.design, cmp.Or(out, filepath.Join("out", r.Name)), true)
+		if err := e.BeginRepeat(f.run, f.design, cmp.Or(out, filepath.Join("out", r.Name)), true); err != nil {
+			return err
+		}
 		if err := e.startRelease(ctx, c, order, r, f, kube.Notify); err != nil {
 			return err
 		}

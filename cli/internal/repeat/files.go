@@ -24,7 +24,7 @@ const (
 )
 
 func mostBytes(name string) int64 {
-	if name == runsFile {
+	if name == runsFile || name == bandsFile {
 		return maxTable
 	}
 	return maxText
@@ -79,12 +79,12 @@ func (o *Original) read(name string) ([]byte, error) {
 	return nil, fs.ErrNotExist
 }
 
-// openRuns opens the stored table of runs.
-func (o *Original) openRuns() (content, error) {
+// open opens a stored table.
+func (o *Original) open(name string) (content, error) {
 	if o.copies == nil {
-		return openFile(filepath.Join(o.dir, runsFile))
+		return openFile(filepath.Join(o.dir, name))
 	}
-	data, err := o.read(runsFile)
+	data, err := o.read(name)
 	return inMemory(data), err
 }
 
@@ -99,11 +99,11 @@ func (r Results) read(ctx context.Context, name string) ([]byte, error) {
 	return readUpTo(filepath.Join(r.Where, name), mostBytes(name))
 }
 
-// openRuns opens the new table of runs.
-func (r Results) openRuns(ctx context.Context) (content, error) {
+// open opens a new table.
+func (r Results) open(ctx context.Context, name string) (content, error) {
 	if !archive.IsURL(r.Where) {
-		return openFile(filepath.Join(r.Where, runsFile))
+		return openFile(filepath.Join(r.Where, name))
 	}
-	data, err := r.read(ctx, runsFile)
+	data, err := r.read(ctx, name)
 	return inMemory(data), err
 }

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/base/wording"
@@ -20,6 +21,7 @@ import (
 	"github.com/simnode/simnode/internal/formats/yamltext"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
 )
 
 // Command is a command that may repeat stored results.
@@ -38,6 +40,26 @@ type Command struct {
 	IsRemote bool
 }
 
+// CheckOut refuses a repeat by another program into the folder of the stored results. It would
+// replace the only evidence of what their program computes.
+func (c Command) CheckOut() error {
+	dir := filepath.Dir(c.File)
+	if !isSameDir(dir, c.Out) {
+		return nil
+	}
+	was, isAsRun := readOrigin(c.File)
+	_, err := os.Stat(filepath.Join(dir, summary.File))
+	isSameProgram := !c.IsRemote && slices.Equal(was.Builds, version.ThisOrigin().Builds)
+	if !isAsRun || err != nil || isSameProgram || c.change() != "" {
+		return nil
+	}
+	which := "another program has computed them"
+	if c.IsRemote {
+		which = "the nodes may have another program"
+	}
+	return usage.Errorf("the repeat would replace the results in %s, and %s: %w", dir, which, diagnosis.OtherOut())
+}
+
 // Original is the stored results that a command repeats. The methods of a nil Original say nothing.
 type Original struct {
 	command Command
@@ -47,6 +69,8 @@ type Original struct {
 	kept, unmatched []string
 	// change says why the command is meant to give other results, or is empty.
 	change string
+	// records names the records of a stored sweep.
+	records []string
 	// copies is nil unless the command replaces the stored files. It then has their content.
 	copies map[string][]byte
 }
@@ -63,11 +87,12 @@ func Open(c Command) *Original {
 		o.change = "the runs start from a checkpoint"
 	}
 	o.kept, o.unmatched = scenario.CompareDefaults(c.File, c.Options)
+	o.records = o.storedRecords()
 	if o.change != "" || !isSameDir(o.dir, c.Out) {
 		return o
 	}
 	o.copies = map[string][]byte{}
-	for _, name := range []string{summary.File, seriesFile, runsFile} {
+	for _, name := range []string{summary.File, seriesFile, runsFile, bandsFile, linksFile} {
 		if data, err := readUpTo(filepath.Join(o.dir, name), mostBytes(name)); err == nil {
 			o.copies[name] = data
 		}
@@ -186,6 +211,15 @@ func (o origin) String() string {
 	return fmt.Sprintf("%s (build %s)", o.Program, wording.Some(o.Builds))
 }
 
+// contrast names two programs, and says only once what they have in common.
+func contrast(was, now origin) string {
+	if was.Program == now.Program && len(was.Builds) > 0 && len(now.Builds) > 0 {
+		return fmt.Sprintf("the stored results are from build %s, and these from build %s, both of %s",
+			wording.Some(was.Builds), wording.Some(now.Builds), was.Program)
+	}
+	return fmt.Sprintf("the stored results are from %v, and these from %v", was, now)
+}
+
 // originOf returns what is known about how the new results were computed.
 func (o *Original) originOf(r Results) origin {
 	if now, ok := readOrigin(filepath.Join(r.Where, asrun.Scenario)); ok && r.Where != "" {
@@ -212,7 +246,7 @@ func (o *Original) cause(r Results) string {
 	case now.Program == "":
 		causes = append(causes, fmt.Sprintf("another program: the stored results are from %v", was))
 	case len(was.Builds) == 0 || !slices.Equal(was.Builds, now.Builds):
-		causes = append(causes, fmt.Sprintf("another program: the stored results are from %v, and these from %v", was, now))
+		causes = append(causes, "another program: "+contrast(was, now))
 		if was.ModelVersion != now.ModelVersion {
 			causes = append(causes, fmt.Sprintf("the model had version %d and has %d", was.ModelVersion, now.ModelVersion))
 		}

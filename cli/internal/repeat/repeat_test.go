@@ -14,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/cli/light"
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -37,6 +38,7 @@ const (
 	replaced    = "replaced" // a parameter is gone, and another is new
 	moreHoney   = "honey"    // changes a result, but no event or state
 	moreWax     = "wax"      // changes a counter that is no result
+	moreVisits  = "visits"   // changes only a table
 	otherState  = "state"    // changes only the digest
 	withoutDays = "days"     // drops a result
 )
@@ -101,6 +103,10 @@ func hiveOf[B any](edits string) sim.Model {
 
 type state struct{ Day, Mood int }
 
+type visit struct {
+	Frames int64 `col:"frames"`
+}
+
 // setUp makes a model whose honey depends on the value of every parameter.
 func setUp(b *sim.Builder, days int, p any, edits string) error {
 	text, err := json.Marshal(p)
@@ -114,6 +120,8 @@ func setUp(b *sim.Builder, days int, p any, edits string) error {
 	day := sim.DefineEvent[sim.None](b, "day", sim.Planned)
 	honey := sim.DefineCounter(b, "honey", "jars", "jars of honey")
 	wax := sim.DefineCounter(b, "wax", "cakes", "cakes of wax")
+	visits := sim.DefineTable[visit](b, "visits", "visits of the keeper")
+	sim.OnStart(hives, func(c *sim.Context, _ *state) { visits.Write(c, visit{extra(moreVisits)}) })
 	sim.Handle(hives, day, func(c *sim.Context, s *state, _ sim.None) {
 		honey.Add(c, yield+c.Rand().IntN(4)+extra(moreHoney))
 		wax.Add(c, 1+extra(moreWax))
@@ -282,4 +290,38 @@ func TestRepeatOfARunWithOtherParameters(t *testing.T) {
 	if want := fmt.Sprintf(" [unrepeatable: %s]\n", asrun.Scenario); !strings.HasSuffix(said, want) {
 		t.Errorf("Python would overlook the warning: %s", said)
 	}
+}
+
+// ofAnotherBuild makes the results in a folder seem to be those of another build.
+func ofAnotherBuild(t *testing.T, dir string) {
+	text, _, _ := strings.Cut(read(t, dir, asrun.Scenario), "  checksum:")
+	text = strings.ReplaceAll(text, version.Build(), "0123456789abcdef")
+	write(t, filepath.Join(dir, asrun.Scenario), string(asrun.Seal([]byte(text))))
+}
+
+//simnode:norace the workers are processes
+func TestRepeatOfASweepComparesItsRecords(t *testing.T) {
+	inStudy(t)
+	says(t, "", "sweep s.yaml --replications 2 --set sweep.over_time=[wax] --set sweep.keep_tables=[visits] --out study", 0)
+	says(t, "", "sweep study --out same", 0, "all 2 runs, in over_time.parquet, in the kept tables\n")
+	says(t, moreWax+moreVisits, "sweep study --out other --strict", 1, "in row 1 of over_time.parquet",
+		"frames was 0 and is now 1 in row 1 of tables/visits/point=0/replication=0")
+	says(t, "", "sweep study --out same --replications 3", 0, "agrees", "not compared: over_time.parquet, the kept tables")
+}
+
+//simnode:norace the workers are processes
+func TestAnotherProgramKeepsWhatItRepeats(t *testing.T) {
+	inStudy(t)
+	says(t, "", "run s.yaml --out run", 0)
+	says(t, "", "sweep s.yaml --replications 2 --out sweep", 0)
+	for _, verb := range []string{"run", "sweep"} {
+		ofAnotherBuild(t, verb)
+		was := read(t, verb, "summary.json")
+		says(t, moreHoney, fmt.Sprintf("%s %[1]s --out ./%[1]s/", verb), 2, "would replace the results", "--out")
+		if read(t, verb, "summary.json") != was {
+			t.Errorf("%s has replaced the results", verb)
+		}
+	}
+	says(t, moreHoney, "run run --out run --record off", 0, "from build 0123456789abcdef, and these from build")
+	says(t, "", "sweep sweep --out sweep --resume", 0, "has continued their work")
 }

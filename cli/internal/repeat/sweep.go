@@ -32,7 +32,8 @@ func (o *Original) isSweep() bool {
 }
 
 // CompareSweep compares a sweep with the stored one. It compares the runs that both have, so either
-// may be partial or have more replications. If they have the same runs, it also compares the estimates.
+// may be partial or have more replications. If they have the same runs, it also compares the estimates
+// and the records.
 func (o *Original) CompareSweep(ctx context.Context, now *sweep.Summary, r Results) Verdict {
 	switch {
 	case !o.isSweep():
@@ -52,7 +53,7 @@ func (o *Original) CompareSweep(ctx context.Context, now *sweep.Summary, r Resul
 	differences := c.differences()
 	if c.unshared > 0 {
 		return o.verdict(r, differences, fmt.Sprintf("the %s that both have, and leaves out %d that only one has",
-			wording.Counted(c.shared, "run"), c.unshared))
+			wording.Counted(c.shared, "run"), c.unshared)+o.uncompared(nil))
 	}
 	if len(differences) == 0 {
 		// The runs agree, so a summary that is too large to read loses little.
@@ -60,7 +61,21 @@ func (o *Original) CompareSweep(ctx context.Context, now *sweep.Summary, r Resul
 		fresh, _ := r.read(ctx, summary.File)
 		differences = compareEstimates(was, fresh)
 	}
-	return o.verdict(r, differences, "all "+wording.Counted(c.shared, "run"))
+	var records []string
+	if len(differences) == 0 {
+		differences, records = o.compareRecords(ctx, r)
+	}
+	compared := append([]string{"all " + wording.Counted(c.shared, "run")}, records...)
+	return o.verdict(r, differences, strings.Join(compared, ", in ")+o.uncompared(records))
+}
+
+// uncompared returns the end of a verdict that names the stored records which were not compared.
+func (o *Original) uncompared(compared []string) string {
+	left := slices.DeleteFunc(slices.Clone(o.records), func(name string) bool { return slices.Contains(compared, name) })
+	if len(left) == 0 {
+		return ""
+	}
+	return "; not compared: " + strings.Join(left, ", ")
 }
 
 // compareWithoutRuns compares a sweep of which only the summary has been fetched.
@@ -74,7 +89,7 @@ func (o *Original) compareWithoutRuns(now *sweep.Summary, r Results) Verdict {
 	if err != nil {
 		return o.notCompared(err)
 	}
-	return o.verdict(r, compareEstimates(was, fresh), "its estimates")
+	return o.verdict(r, compareEstimates(was, fresh), "its estimates"+o.uncompared(nil))
 }
 
 // compareEstimates compares the figures that two summaries of the same runs both have.
@@ -103,12 +118,12 @@ func estimatesIn(text []byte) values {
 }
 
 func (o *Original) compareTables(ctx context.Context, r Results) (*comparison, error) {
-	was, err := newRunReader(o.openRuns())
+	was, err := newRunReader(o.open(runsFile))
 	if err != nil {
 		return nil, err
 	}
 	defer was.close()
-	now, err := newRunReader(r.openRuns(ctx))
+	now, err := newRunReader(r.open(ctx, runsFile))
 	if err != nil {
 		return nil, err
 	}
@@ -139,7 +154,7 @@ func (o *Original) CompareRow(row sweep.Row, seed uint64) Verdict {
 	case o.change != "":
 		return o.notCompared(o.change)
 	}
-	was, err := newRunReader(o.openRuns())
+	was, err := newRunReader(o.open(runsFile))
 	if err != nil {
 		return o.notCompared(err)
 	}
