@@ -192,7 +192,7 @@ func TestRowsGoUpAtOnceOnAStopAndBeforeAnyCheckpoint(t *testing.T) {
 		out := t.TempDir()
 		store, err := openForWriting(ctx, out)
 		check(t, err)
-		m := &mirror{store: store, ledger: newFileLedger(t.TempDir(), ""), tables: new(ledgerTables), notify: func(string) {}}
+		m := newMirror(store, newFileLedger(t.TempDir(), ""), new(ledgerTables), func(string) {})
 		m.start(ctx)
 		check(t, m.ledger.Append(Row{}))
 		before := -1
@@ -237,7 +237,7 @@ func TestRowsThatCannotBeUploadedAreReported(t *testing.T) {
 			l := newFileLedger(dir, "")
 			store, err := openForWriting(ctx, out)
 			check(t, err)
-			m := &mirror{store: store, ledger: l, tables: new(ledgerTables), notify: func(string) {}}
+			m := newMirror(store, l, new(ledgerTables), func(string) {})
 			m.start(ctx)
 			for i := range 5 {
 				if check(t, l.Append(Row{Replication: i})); i == 1 {

@@ -7,8 +7,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"sync"
 	"time"
+
+	"golang.org/x/sync/semaphore"
 
 	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/wait"
@@ -41,7 +42,8 @@ type mirror struct {
 	// endAlert ends the watch for a stop.
 	endAlert func()
 
-	mu sync.Mutex
+	// turn guards the other fields. Unlike the wait for a mutex, that for a turn can be given up.
+	turn *semaphore.Weighted
 	// sent is how many of the ledger's files the store has.
 	sent int
 	// ended is how many files tick has ended.
@@ -50,12 +52,17 @@ type mirror struct {
 	waited time.Duration
 }
 
+func newMirror(store *outputStore, l *fileLedger, tables *ledgerTables, notify func(string)) *mirror {
+	return &mirror{store: store, ledger: l, tables: tables, notify: notify, turn: semaphore.NewWeighted(1)}
+}
+
 // startMirror uploads the ledger, if Out is an object store.
 func (e *execution) startMirror(ctx context.Context) {
 	if e.dir == e.Out {
 		return
 	}
-	e.mirror = &mirror{store: e.store, ledger: e.ledger, tables: e.tables, notify: e.Notify, isFlushedByOthers: e.Merge}
+	e.mirror = newMirror(e.store, e.ledger, e.tables, e.Notify)
+	e.mirror.isFlushedByOthers = e.Merge
 	e.mirror.start(ctx)
 	if l := e.pool.checkpoints; l != nil {
 		l.place = afterRows{l.place, e.mirror}
@@ -98,10 +105,8 @@ func (m *mirror) end(ctx context.Context) error {
 	<-m.loop.Stop()
 	ctx, cancel := finalContext(ctx)
 	defer cancel()
-	// An upload that the stop has begun may finish, within the same time.
-	defer context.AfterFunc(ctx, m.endAlert)()
-	defer m.endAlert()
 	err := persist(ctx, m.notify, func() error { return m.flush(ctx) })
+	m.endAlert()
 	if err == nil {
 		return nil
 	}
@@ -114,9 +119,12 @@ func (m *mirror) end(ctx context.Context) error {
 
 // flush uploads all rows so far.
 func (m *mirror) flush(ctx context.Context) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.ledger.endFile() {
+	hasEnded := m.ledger.endFile()
+	if err := m.turn.Acquire(ctx, 1); err != nil {
+		return fmt.Errorf("waiting for an upload to %s: %w", m.store, err)
+	}
+	defer m.turn.Release(1)
+	if hasEnded {
 		m.waited = 0
 	}
 	return m.send(ctx)
@@ -125,8 +133,10 @@ func (m *mirror) flush(ctx context.Context) error {
 // tick is called every uploadEvery. It uploads the new rows if the pause is over, and full files in
 // any case.
 func (m *mirror) tick(ctx context.Context) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
+	if err := m.turn.Acquire(ctx, 1); err != nil {
+		return err
+	}
+	defer m.turn.Release(1)
 	pause := pauseAfter(m.ended - 1)
 	if m.isFlushedByOthers {
 		pause = longestPause
@@ -147,8 +157,8 @@ func pauseAfter(earlier int) time.Duration {
 	return min(pause, longestPause)
 }
 
-// send uploads the closed files that the store lacks, after the tables that their rows name. m.mu
-// must be held.
+// send uploads the closed files that the store lacks, after the tables that their rows name. The
+// caller must have the turn.
 func (m *mirror) send(ctx context.Context) error {
 	names := m.ledger.closedFiles()[m.sent:]
 	if err := m.tables.send(ctx); err != nil {
@@ -163,10 +173,8 @@ func (m *mirror) send(ctx context.Context) error {
 	return nil
 }
 
-// unsent counts the runs in the closed files that the store lacks.
+// unsent counts the runs in the closed files that the store lacks, once no upload is in progress.
 func (m *mirror) unsent() (rows int) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
 	for _, name := range m.ledger.closedFiles()[m.sent:] {
 		data, _ := os.ReadFile(filepath.Join(m.ledger.dir, name))
 		rows += bytes.Count(data, []byte("\n")) - bytes.Count(data, []byte(confirmsKey))

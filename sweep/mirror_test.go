@@ -72,7 +72,7 @@ func TestADayOfRowsIsUploadedOnceInFewFiles(t *testing.T) {
 	const ticks = int(24 * time.Hour / uploadEvery)
 	s := diceSweep(t, "replications: 1")
 	l := newFileLedger(t.TempDir(), s.id+"-"+buildNamed("a")+"-0of2-")
-	m := &mirror{store: store, ledger: l, tables: new(ledgerTables)}
+	m := newMirror(store, l, new(ledgerTables), func(string) {})
 	appended, stored := 0, 0
 	for i := range ticks {
 		row := Row{Replication: i}

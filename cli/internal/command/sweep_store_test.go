@@ -85,6 +85,9 @@ func TestASignalEndsASweepWhoseStoreHangs(t *testing.T) {
 		if code != Stopped || !strings.Contains(errs.String(), fmt.Sprint(runs, " finished runs are not stored")) || kept() != runs {
 			t.Errorf("%s: exit %d, %d rows kept: %s", args, code, kept(), errs)
 		}
+		if strings.Contains(errs.String(), "has stopped responding") {
+			t.Errorf("%s: it has waited for a request to give up: %s", args, errs)
+		}
 	}
 }
 
