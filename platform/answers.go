@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/results/formulas"
 	"github.com/simnode/simnode/internal/results/titles"
 	"github.com/simnode/simnode/internal/rules/script"
 )
@@ -24,23 +23,6 @@ func (s Series[L]) IsAnswer() bool { return s.of.isAnswer }
 // value that they compute from now; see Series.IsAnswer. It is for OnResults.
 func (w *World) AsksForTimes() bool {
 	return slices.ContainsFunc(w.series, func(o *series) bool { return o.isAnswer && o.isTimed })
-}
-
-// WarnsIfAsked declares that the part gives a warning only if isAsked returns true, which depends on
-// what the study asks for. The warning has the given code, and the part as its subject. After an edit
-// of the section results, a sweep then knows which of its stored runs keep the warning.
-//
-// mayApply reports whether a stored run may have had cause for the warning. It reads the part's
-// results by names such as "wait.count", and gets NaN for one that is not stored.
-func (s *Slot) WarnsIfAsked(code string, isAsked func() bool, mayApply func(result func(name string) float64) bool) {
-	w := s.compiler.world
-	mayApplyTo := func(run formulas.Run) bool {
-		stored := storedRun{Run: run}
-		return mayApply(func(name string) float64 { return stored.number(s.String() + "." + name) })
-	}
-	w.studyWarnings = append(w.studyWarnings, func() formulas.Warning {
-		return formulas.Warning{Code: code, Subject: s.String(), IsAsked: isAsked(), MayApply: mayApplyTo}
-	})
 }
 
 // askedSeries returns all that the functions of this file can tell a part.

@@ -20,7 +20,9 @@ import (
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/cluster/certs"
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/formats/asrun"
+	"github.com/simnode/simnode/internal/program/arithmetic"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/record"
@@ -219,7 +221,11 @@ func local(t testing.TB, path string, spec control.Spec) (outcome, error) {
 	}
 	o := outcome{files: map[string][]byte{}}
 	if failure == nil {
-		if o.summary, failure = (summary.Run{Scenario: s.Scenario, Name: "s.yaml", Path: dir, Level: level, Regions: 3, Workers: 2, Recorder: recorder, Outcome: out}).Write(); failure != nil {
+		run := summary.Run{Scenario: s.Scenario, Name: "s.yaml", Path: dir, Level: level, Regions: 3, Workers: 2, Recorder: recorder, Outcome: out}
+		if !arithmetic.IsBuiltIn(s.Scenario.Model) {
+			_, run.Programs = version.Trace([]string{version.Build()}, nil)
+		}
+		if o.summary, failure = run.Write(); failure != nil {
 			o.summary = nil
 		}
 	}
