@@ -48,7 +48,7 @@ func (r *run) only(own, other layout) *run {
 type runReader struct {
 	content
 	layout
-	rows *parquet.Reader
+	rows parquet.RowReader
 	// replication is the index of that column.
 	replication int
 	buffer      []parquet.Row
@@ -82,7 +82,7 @@ func newRunReader(file content, err error) (_ *runReader, refusal error) {
 	if at < 1 || len(names) < at+5 || !slices.Equal(names[at+1:at+5], []string{"seed", "events", "digest", errorColumn}) {
 		return nil, errors.New("it does not have the columns of a sweep")
 	}
-	return &runReader{content: file, layout: layout{names[at+1:]}, rows: parquet.NewReader(table),
+	return &runReader{content: file, layout: layout{names[at+1:]}, rows: parquet.NewGenericReader[any](table),
 		replication: at, buffer: make([]parquet.Row, 256)}, nil
 }
 
