@@ -195,7 +195,9 @@ func TestMembersSendOneSumForEachInstantAtMost(t *testing.T) {
 func TestPausedJobShowsEveryValue(t *testing.T) {
 	t.Parallel()
 	nodes, user, job := startBusyJob(t, new(atomic.Int64), "10 years")
-	await(t, user, job, "many events", func(j *api.JobStatus) bool { return j.Progress != nil && j.Progress.Events > 1000 })
+	await(t, user, job, "many events", func(j *api.JobStatus) bool {
+		return j.Phase == control.Running && j.Progress != nil && j.Progress.Events > 1000
+	})
 	must(t, user.Move(t.Context(), job, control.Paused))
 	await(t, user, job, "the sums of all events", func(j *api.JobStatus) bool {
 		shown := 0.0
