@@ -241,13 +241,13 @@ func (c *Crew) isMemberName(holder string) bool {
 }
 
 // freeOverdue is for a part without work. It frees a batch for which it has waited twice as long as
-// it would take to compute, since the holder may be slow or stuck. It then waits twice as long again,
-// also if another part has freed runs, since the batch itself may be what is slow.
+// it would take to compute, since the holder may be slow or stuck. But the batch itself may be what is
+// slow. So all parts together free each batch only about once whenever their wait has doubled.
 func (c *Crew) freeOverdue(ctx context.Context) error {
 	idle, freed := time.Since(c.idleSince), c.board.sizes[c.Crew+freedSuffix]
 	if freed != c.overdueFreed {
 		c.overdueFreed = freed
-		c.overdueAfter = time.Now().Add(idle)
+		c.overdueAfter = time.Now().Add(idle / time.Duration(max(len(c.board.claims), 1)))
 	}
 	if idle < c.LostAfter || time.Now().Before(c.overdueAfter) {
 		return nil
