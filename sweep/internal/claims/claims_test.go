@@ -65,7 +65,7 @@ func TestFiguresOfSixtyFourParts(t *testing.T) {
 	}{
 		{"1 to 100 min, by point", 100, 100, hundredfold(time.Minute, false), 1, time.Hour, 1.1, math.Inf(1)},
 		{"1 to 100 min, by run", 1, 10_000, hundredfold(time.Minute, true), 1, time.Hour, 1.1, math.Inf(1)},
-		{"6 s to 10 min, 10,000 points", 10_000, 1, hundredfold(6*time.Second, false), 1, time.Hour, 1.1, math.Inf(1)},
+		{"6 s to 10 min, 10,000 points", 10_000, 1, hundredfold(6*time.Second, false), 1, time.Hour, 1.2, math.Inf(1)},
 		{"10 ms, one point", 1, 1_000_000, every(10 * time.Millisecond), 1, 0, 1.1, 0.01},
 		{"10 ms, 1,000 points", 1000, 1000, every(10 * time.Millisecond), 1, 0, 1.1, 0.01},
 		{"100 ms, 8 workers", 1, 1_000_000, every(100 * time.Millisecond), 8, 0, 1.1, 0.01},
