@@ -325,3 +325,21 @@ func TestAnotherProgramKeepsWhatItRepeats(t *testing.T) {
 	says(t, moreHoney, "run run --out run --record off", 0, "from build 0123456789abcdef, and these from build")
 	says(t, "", "sweep sweep --out sweep --resume", 0, "has continued their work")
 }
+
+func TestRepeatSaysThatItCouldNotReadTheSeries(t *testing.T) {
+	inStudy(t)
+	says(t, "", "run s.yaml --out study", 0)
+	const unread = "; not compared: series.csv, which could not be read"
+	if said := says(t, "", "run study --out again", 0, "agrees"); strings.Contains(said, unread) {
+		t.Error(said)
+	}
+	path := filepath.Join("study", "series.csv")
+	for _, damaged := range []string{read(t, path) + `"torn`, ""} {
+		write(t, path, damaged)
+		says(t, "", "run study --out again", 0, unread)
+	}
+	if err := os.Remove(path); err != nil {
+		t.Fatal(err)
+	}
+	says(t, "", "run study --out again", 0, unread)
+}

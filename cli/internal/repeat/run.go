@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/csv"
 	"fmt"
+	"io"
 	"slices"
 	"strconv"
 	"strings"
@@ -32,13 +33,16 @@ func (o *Original) CompareRun(ctx context.Context, now *summary.Summary, r Resul
 		return o.notCompared("the stored run was interrupted")
 	}
 	results := resultsOf(was)
-	series, newSeries := o.series(ctx, was, now, r)
+	series, newSeries, unread := o.series(ctx, was, now, r)
 	differences := slices.Concat(results.differences(resultsOf(now)), series.differences(newSeries),
 		countsOf(was).differences(countsOf(now)))
 	compared := "its digest, its counts and " + wording.Counted(len(results), "result")
 	if len(series) > 0 {
 		compared = fmt.Sprintf("its digest, its counts, %s and the statistics of its series",
 			wording.Counted(len(results), "result"))
+	}
+	if unread != nil {
+		compared += "; not compared: " + seriesFile + ", which could not be read"
 	}
 	return o.verdict(r, differences, compared)
 }
@@ -75,18 +79,20 @@ func countsOf(s *summary.Summary) values {
 }
 
 // series returns the statistics of both runs' series: all if both have the file, and otherwise those
-// that both summaries have.
-func (o *Original) series(ctx context.Context, was, now *summary.Summary, r Results) (old, fresh values) {
+// that both summaries have. unread says why a file that both list was of no use.
+func (o *Original) series(
+	ctx context.Context, was, now *summary.Summary, r Results,
+) (old, fresh values, unread error) {
 	if lists(was, seriesFile) && lists(now, seriesFile) {
-		oldText, oldErr := o.read(seriesFile)
-		newText, newErr := r.read(ctx, seriesFile)
-		if cmp.Or(oldErr, newErr) == nil {
-			return seriesIn(oldText), seriesIn(newText)
+		old, oldErr := seriesIn(o.read(seriesFile))
+		fresh, newErr := seriesIn(r.read(ctx, seriesFile))
+		if unread = cmp.Or(oldErr, newErr); unread == nil {
+			return old, fresh, nil
 		}
 	}
 	old, fresh = seriesOf(was), seriesOf(now)
 	old.keepShared(fresh)
-	return old, fresh
+	return old, fresh, unread
 }
 
 func seriesOf(s *summary.Summary) values {
@@ -100,10 +106,16 @@ func seriesOf(s *summary.Summary) values {
 	return v
 }
 
-// seriesIn reads the statistics in the text of seriesFile.
-func seriesIn(text []byte) values {
-	const described = 3                                       // The name, the kind and the unit come first.
-	rows, _ := csv.NewReader(bytes.NewReader(text)).ReadAll() // A damaged file has no rows.
+// seriesIn returns the statistics in seriesFile. It takes the results of reading that file.
+func seriesIn(text []byte, err error) (values, error) {
+	const described = 3 // The name, the kind and the unit come first.
+	if err != nil {
+		return nil, err
+	}
+	rows, err := csv.NewReader(bytes.NewReader(text)).ReadAll()
+	if len(rows) == 0 {
+		return nil, cmp.Or(err, io.ErrUnexpectedEOF)
+	}
 	v := values{}
 	for i := 1; i < len(rows); i++ {
 		for column := described; column < len(rows[i]); column++ {
@@ -112,5 +124,5 @@ func seriesIn(text []byte) values {
 			}
 		}
 	}
-	return v
+	return v, nil
 }
