@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/internal/geo/geodata"
+	"github.com/simnode/simnode/internal/reading/evidence"
 )
 
 // This file finds the properties of a file of lines that would be lost or misread, and proposes the
@@ -90,7 +90,9 @@ func allowedValues(tag string) string {
 type inquiry struct {
 	Doubts
 	mapping Mapping
-	// values holds the different values of each property of the lines, in order.
+	// columns holds the properties of the lines, by name.
+	columns []*evidence.Column
+	// values holds the different values of each property, in order.
 	values map[string][]string
 }
 
@@ -101,7 +103,10 @@ func (m Mapping) doubts(f *geodata.File, profile string) Doubts {
 	if isOSM && len(m.all()) == 0 {
 		return Doubts{} // Its tags have known meanings, and every real map has a few odd values.
 	}
-	q := inquiry{mapping: m, values: valuesOf(f)}
+	q := inquiry{mapping: m, columns: propertiesOf(f), values: map[string][]string{}}
+	for _, c := range q.columns {
+		q.values[c.Name] = c.Values()
+	}
 	q.proposal = Mapping{slices.Clone(m.renamings), slices.Clone(m.replacements), m.ignored}
 	for _, r := range m.all() {
 		q.checkMapped(r)
@@ -109,35 +114,30 @@ func (m Mapping) doubts(f *geodata.File, profile string) Doubts {
 	if isOSM || profile == Walking {
 		return q.Doubts
 	}
-	q.lookFor("oneway", "which streets are one-way", holdsDirections)
+	q.lookFor("oneway", evidence.OneWay)
 	if profile == Cars {
-		q.lookFor("maxspeed", "the speed limits", holdsNumbers(speedName))
-		q.lookFor("lanes", "the lanes", holdsNumbers(lanesName))
+		q.lookFor("maxspeed", evidence.SpeedLimit)
+		q.lookFor("lanes", evidence.Lanes)
 	}
 	return q.Doubts
 }
 
-func valuesOf(f *geodata.File) map[string][]string {
-	sets := map[string]map[string]bool{}
+// propertiesOf returns the properties of the lines, by name.
+func propertiesOf(f *geodata.File) []*evidence.Column {
+	columns := map[string]*evidence.Column{}
 	for _, feature := range f.Features {
 		if len(feature.Lines) == 0 {
 			continue
 		}
 		for property, value := range feature.Properties {
-			if sets[property] == nil {
-				sets[property] = map[string]bool{}
+			if columns[property] == nil {
+				columns[property] = &evidence.Column{Name: property}
 			}
-			if len(sets[property]) <= 1000 { // More are names or measurements.
-				sets[property][plainValue(single(value))] = true
-			}
+			columns[property].Add(plainValue(single(value)))
 		}
 	}
-	values := map[string][]string{}
-	for property, set := range sets {
-		delete(set, "")
-		values[property] = slices.Sorted(maps.Keys(set))
-	}
-	return values
+	byName := func(a, b *evidence.Column) int { return strings.Compare(a.Name, b.Name) }
+	return slices.SortedFunc(maps.Values(columns), byName)
 }
 
 func (q *inquiry) add(tag, format string, args ...any) {
@@ -166,7 +166,7 @@ func (q *inquiry) checkValues(r renaming) {
 
 // lookFor asks about the properties that plainly hold what a tag means, unless the file has that
 // tag. The proposal takes the first of them.
-func (q *inquiry) lookFor(tag, meaning string, holds func(property string, values []string) bool) {
+func (q *inquiry) lookFor(tag string, meaning evidence.Topic) {
 	if q.mapping.touches(tag) {
 		return
 	}
@@ -177,11 +177,11 @@ func (q *inquiry) lookFor(tag, meaning string, holds func(property string, value
 		return
 	}
 	var found, names []string
-	for _, property := range slices.Sorted(maps.Keys(q.values)) {
-		isTag := strings.Contains(property, ":")
-		if !isTag && q.isFree(property) && holds(property, q.values[property]) {
-			found = append(found, property)
-			names = append(names, flaw.Quote(property))
+	for _, c := range evidence.Roads().Find(meaning, q.columns) {
+		isTag := strings.Contains(c.Name, ":")
+		if !isTag && q.isFree(c.Name) {
+			found = append(found, c.Name)
+			names = append(names, flaw.Quote(c.Name))
 		}
 	}
 	if found == nil {
@@ -259,53 +259,4 @@ func isClearValue(r renaming, text string, isListed bool) bool {
 		return speed > 0 || isKnownNonRoad(text)
 	}
 	return true
-}
-
-// These match the names of properties without their punctuation.
-var (
-	oneWayName    = regexp.MustCompile(`(one|two|1|2)way|einbahn|sensunique|sensounico`)
-	directionName = regexp.MustCompile(`direct|^dir($|code|of|trav|flow)|dir$|(traf|traffic|travel)flow|^flow$|` +
-		`^sens($|cir|de)|senso|sentido|richtung|richting`)
-	speedName = regexp.MustCompile(`(speed|spd)(lim|mph|kph|kmh)|(max|posted|post)(speed|spd)|^(speed|mph)$`)
-	lanesName = regexp.MustCompile(`^(n|no|nb|nbr|num|number|total|travel|thru|through)(of)?lanes?$|^lanes?(count|cnt|num|total)$`)
-	// compassPoint matches the part of an address in "N Main St".
-	compassPoint = regexp.MustCompile(`(?i)^([nsew]|[ns][ew]|(north|south)?(east|west)?)$`)
-	// directionCode matches the values that can stand for a direction: not bearings or counts.
-	directionCode = regexp.MustCompile(`^(-?\d|-?9+|\D.*|\d\D+)$`)
-	twoWayValue   = regexp.MustCompile(`(?i)^(0|no?|false|b|both|two.?way)$`)
-)
-
-func withoutPunctuation(property string) string {
-	return strings.NewReplacer("_", "", "-", "", " ", "", ".", "").Replace(property)
-}
-
-func allMatch(values []string, pattern *regexp.Regexp) bool {
-	return !slices.ContainsFunc(values, func(value string) bool { return !pattern.MatchString(value) })
-}
-
-// holdsDirections reports whether a property's name and values are those of one-way streets.
-func holdsDirections(property string, values []string) bool {
-	const maxCodes = 10
-	name := withoutPunctuation(property)
-	switch {
-	case len(values) == 0:
-		return false
-	case oneWayName.MatchString(name):
-		return strings.Contains(name, "two") || !allMatch(values, twoWayValue)
-	case len(values) > maxCodes || allMatch(values, twoWayValue):
-		return false
-	case slices.Contains(values, "FT") && slices.Contains(values, "TF"): // as ArcGIS writes them
-		return true
-	}
-	return directionName.MatchString(name) && allMatch(values, directionCode) && !allMatch(values, compassPoint)
-}
-
-// holdsNumbers returns a test for a property with a certain name, and a number other than 0.
-func holdsNumbers(name *regexp.Regexp) func(string, []string) bool {
-	return func(property string, values []string) bool {
-		return name.MatchString(withoutPunctuation(property)) && slices.ContainsFunc(values, func(value string) bool {
-			number, _, _ := strings.Cut(value, " ")
-			return isNumber(number) && !isZero(number)
-		})
-	}
 }
