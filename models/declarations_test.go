@@ -29,8 +29,12 @@ func TestBuiltInModelsFitTheirStoredDescriptions(t *testing.T) {
 	}
 	for _, example := range scenarios.All() {
 		o := scenario.Options{Models: models.All()}
+		// These overrides give the entities that the stored runs of releases have.
 		if example.Name == "emergency" || example.Name == "dispatch" {
-			o.Set = []string{"lookahead=100 ms"} // as in the stored runs of releases
+			o.Set = []string{"lookahead=100 ms"}
+		}
+		if example.Name == "city" {
+			o.Set = []string{"params.mornings=10", "services.city.until_gap=0", "services.city.statistics=last"}
 		}
 		s, err := scenario.Load(example.Name, o)
 		if err != nil {

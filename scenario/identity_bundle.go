@@ -123,7 +123,7 @@ func (u *bundleSource) followExample(run *bundleSource) (changed bool) {
 	}
 	changed = !sameExample(u.scenario, run.scenario)
 	if !sameButForTitles(u.scenario, run.scenario) {
-		u.scenario = run.scenario
+		u.takeText(run.scenario)
 	}
 	for name, data := range run.files {
 		u.addFile(run, name)
@@ -133,6 +133,16 @@ func (u *bundleSource) followExample(run *bundleSource) (changed bool) {
 		}
 	}
 	return changed
+}
+
+// takeText gives a built-in scenario an earlier text, and drops the built-in files that it has
+// gained since. The identity of stored work covers the files of its bundle.
+func (u *bundleSource) takeText(earlier []byte) {
+	maps.DeleteFunc(u.files, func(name string, data []byte) bool {
+		isGained := bytes.Contains(u.scenario, []byte(name)) && !bytes.Contains(earlier, []byte(name))
+		return isGained && isEmbedded(name, data)
+	})
+	u.scenario = earlier
 }
 
 // Continued returns a bundle with what the user wrote in given, and with the defaults, corrections
@@ -190,7 +200,7 @@ func EarlierForms(bundle []byte) iter.Seq[[]byte] {
 			return
 		}
 		if u.isExample() {
-			u.scenario = u.releasedText()
+			u.takeText(u.releasedText())
 		}
 		for index := range u.index.earlierForms() {
 			u.index = index

@@ -164,6 +164,32 @@ func TestAChangedBuiltInScenarioContinuesFromItsStoredCopy(t *testing.T) {
 	wantMention(t, err, "seed was 99")
 }
 
+func TestStoredWorkLacksTheFilesThatItsBuiltInScenarioHasGained(t *testing.T) {
+	o := shopWith(new(struct{}), 1)
+	o.Set = []string{"model=shop", "params={}"}
+	pack := func(text []byte, files ...string) []byte {
+		u, _ := unpack(identityOf(t, "phold", o).Bundle, true)
+		u.index.Scenario = "city"
+		u.index.Defaults = nil
+		u.scenario = text
+		for _, name := range files {
+			u.files[name], _ = fs.ReadFile(scenarios.Files(), name)
+		}
+		bundle, _ := u.pack()
+		return bundle
+	}
+	text, _ := fs.ReadFile(scenarios.Files(), "city.yaml")
+	now := pack(text, "data/city/trips.csv", "data/city/signals.csv")
+	text, _ = released.ReadFile("released/city.txt")
+	was := pack(text, "data/city/trips.csv")
+	if continued, err := Continued(was, now); !bytes.Equal(continued, was) {
+		t.Errorf("a sweep would not get the stored bundle: %v", err)
+	}
+	if !slices.ContainsFunc(slices.Collect(EarlierForms(now)), func(form []byte) bool { return bytes.Equal(form, was) }) {
+		t.Error("the released bundle is not among the earlier forms")
+	}
+}
+
 func TestAReleasedSweepContinuesWithTheReleasedTextOfItsScenario(t *testing.T) {
 	o := shopWith(new(struct{}), 1)
 	o.Set = []string{"model=shop", "params={}"}

@@ -1,10 +1,11 @@
-# Three hours of a morning in the centre of Helsinki. The roads and lights are real (© OpenStreetMap contributors), and the trips invented.
-# The morning is repeated, and drivers change their routes by the jams of the last. Two ambulances drive to calls in the same traffic.
+# Three hours of a morning in the centre of Helsinki. The roads and lights are real (© OpenStreetMap contributors), and the trips and the
+# plans of the busiest lights invented. The morning is repeated until drivers can save little by other routes.
+# Two ambulances drive to calls in the same traffic.
 model: platforms
 title: A morning in Helsinki
 space: {kind: earth}
 
-params: {demand: 1, mornings: 10}
+params: {demand: 1, mornings: 50}
 
 areas: {centre: {centre: {lat: 60.1705 deg, lon: 24.9445 deg}, radius: 500 m}}
 places: {station: {lat: 60.1652 deg, lon: 24.9465 deg}}
@@ -15,10 +16,11 @@ services:
     file: data/city/helsinki.osm.pbf
     zones: data/city/zones.csv
     matrix: data/city/trips.csv
+    signals: data/city/signals.csv
     profile: [2, 4, 3]
     scale: params.demand
-    iterations: params.mornings
-    statistics: last    # the ambulances' times too are those of the last morning
+    until_gap: 0.02    # the ambulances' times too are those of the last morning
+    iterations: params.mornings    # at most
 
 templates:
   ambulance:
@@ -61,7 +63,7 @@ titles:
     doc: How often a ring of full roads blocked itself in the last morning.
   city.gap:
     title: Share of time to be saved
-    doc: The gap of the routes. Of several mornings, it is that of the last but one.
+    doc: The gap of the routes in the last morning.
   city.last_gap:
     title: Share to be saved in the last morning
     doc: The gap of the routes in the last morning, estimated from up to 1,000 trips.

@@ -19,7 +19,7 @@ const pictures = [
   ["airspace", "airspace-us", "14:00:00", "tab=plots"],
   ["why", "grid-fault", "6 s", "tab=events&event=shed", askWhy],
   ["wolf-sheep", "wolf-sheep", "10 s", "tab=plots"],
-  ["city", "city", "iteration 1 of 10, 01:40:00", ""],
+  ["city", "city", "iteration 1 of 50, 01:40:00", ""],
   ["rescue", "rescue", "00:50:00", "select=1"],
   ["harbour", "harbour", "2024-06-01 08:20:00", "select=1"],
   ["harbour-live", `harbour-live --inputs ${process.env.AIS_INPUTS}`, "2020-06-30 00:15:00", "select=1"],
