@@ -17,6 +17,7 @@ import (
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/record"
+	"github.com/simnode/simnode/internal/testing/shippedtest"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
@@ -40,13 +41,13 @@ func TestPlottedCountsOfWholeScenariosAreTheRecordedOnes(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		t.Run(name, func(t *testing.T) { checkPlottedCounts(t, loaded) })
+		t.Run(name, func(t *testing.T) { shippedtest.ExpectNoBias(t, checkPlottedCounts(t, loaded).Warnings) })
 	}
 }
 
-func checkPlottedCounts(t *testing.T, loaded *scenario.Scenario) {
+func checkPlottedCounts(t *testing.T, loaded *scenario.Scenario) *summary.Summary {
 	dir := t.TempDir()
-	writeOutputs(t, loaded, dir)
+	s := writeOutputs(t, loaded, dir)
 	counts, binSeconds := recordedCounts(t, loaded.Program, dir)
 	page, err := os.ReadFile(filepath.Join(dir, summary.Page))
 	if err != nil {
@@ -69,9 +70,10 @@ func checkPlottedCounts(t *testing.T, loaded *scenario.Scenario) {
 			t.Errorf("%s: no column of the timeline has the values %.4g", line.title, line.values)
 		}
 	}
+	return s
 }
 
-func writeOutputs(t *testing.T, loaded *scenario.Scenario, dir string) {
+func writeOutputs(t *testing.T, loaded *scenario.Scenario, dir string) *summary.Summary {
 	t.Helper()
 	rec, err := record.New(loaded.Program, record.Options{Dir: dir, Level: record.Statistical})
 	if err != nil {
@@ -86,9 +88,11 @@ func writeOutputs(t *testing.T, loaded *scenario.Scenario, dir string) {
 	}
 	loaded.Record.Report = true
 	run := summary.Run{Scenario: loaded, Recorder: rec, Outcome: out, Dir: dir, Level: record.Statistical}
-	if _, err := run.Write(); err != nil {
+	s, err := run.Write()
+	if err != nil {
 		t.Fatal(err)
 	}
+	return s
 }
 
 // recordedCount is a column of timeline.csv for a counter or a table, or for one of its labels.

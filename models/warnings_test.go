@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/testing/shippedtest"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/scenarios"
@@ -17,26 +18,9 @@ func TestExamplesHaveNoWarnings(t *testing.T) {
 	tier.Full(t)
 	o := scenario.Options{Models: models.All()}
 	for _, example := range scenarios.All() {
-		bundle, err := scenario.PackSweep(example.Name, o)
-		if err != nil {
-			t.Fatal(err)
-		}
-		template, err := scenario.OpenTemplate(bundle, o)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, warning := range template.Warnings {
-			t.Errorf("a sweep of %s: %s", example.Name, warning)
-		}
-		// A template does not run the setup of a Go model, which has warnings of its own.
-		s, err := scenario.Load(example.Name, o)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, warning := range s.Warnings {
-			t.Errorf("a run of %s: %s", example.Name, warning)
-		}
+		t.Run(example.Name, func(t *testing.T) { shippedtest.Check(t, example.Name, o) })
 	}
+	shippedtest.Check(t, "../scenarios/data/rbts2/workbook.yaml", o)
 }
 
 // loadMessages loads an example with overrides, in which t.csv stands for the given table, and
