@@ -351,10 +351,38 @@ func BenchmarkFault(b *testing.B) {
 	}
 }
 
+func TestLengthsThatCanOnlyBeMetresAreRefused(t *testing.T) {
+	const lines = "name,from,to,device,%s\nl,a,b,breaker,%s\nm,b,c,,%s\nn,c,d,,%s"
+	for _, c := range [][]any{
+		{`^refused: .*most lines are over 100 km`, "length (km)", "750", "600", "800"},
+		{`^$`, "length (m)", "750", "600", "800"},
+		{`^$`, "length (km),faults_per_year", "750,1", "600,1", "800,1"},
+		{`the line is over 100 km.*assumed-unit`, "length (km)", "120", "6", "8"},
+	} {
+		set := []string{"params.sources=[a]", "params.repair_time=4 h",
+			modeltest.Table(t, "buses", "name,customers,load (MW)\na,0,0\nb,1,1\nc,1,1\nd,1,1"),
+			modeltest.Table(t, "lines", fmt.Sprintf(lines, c[1:]...))}
+		if c[1] != "length (km),faults_per_year" {
+			set = append(set, "params.faults_per_km_year=0.05")
+		}
+		wantMessage(t, c[0].(string), emptyScenario(t), set...)
+	}
+}
+
+func TestALoadOfOverAYearNeedsAnEnd(t *testing.T) {
+	expect := func(want string, rows int, set ...string) {
+		wantMessage(t, want, emptyScenario(t), append(set, "params.peak=5 MW",
+			modeltest.Table(t, "units", "mw,mttf_h,mttr_h\n10,1000,50"),
+			modeltest.Table(t, "load", "factor"+strings.Repeat("\n0.5", rows)))...)
+	}
+	expect(`^params.load has 8784 rows.*the last 48 are not used`, 8784)
+	expect(`^refused: .*"end: 17520 h", or "end: 8736 h"`, 17520)
+	expect(`^$`, 17520, "end=8736 h")
+}
+
 func TestSlipsInTheTableOfLinesAreNamed(t *testing.T) {
 	for want, lines := range map[string]string{
 		`loop.*"protection" is not used`: "protection\nl,a,b,1,breaker\nm,a,b,1,tie",
-		`over 100 km`:                    "device\nl,a,b,750,breaker",
 		`applies to no device`:           "device,switching_time\nl,a,b,1,breaker,2 h",
 	} {
 		wantMessage(t, want, emptyScenario(t), "params.sources=[a]", "params.switching_time=10 min",

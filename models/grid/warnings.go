@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/base/wording"
+	"github.com/simnode/simnode/internal/reading/evidence"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -152,11 +153,24 @@ func (p *Params) reviewDistribution(w *warnings) {
 }
 
 func (p *Params) reviewLengths(w *warnings) {
-	const longestKM = 100
-	warnOfRows(w, warning.AssumedUnit, "lines", p.Lines,
-		fmt.Sprintf("the line is over %d km long, which is unusual in a "+
-			`distribution network; for metres, write "length (m)" or "750 m"`, longestKM),
-		func(l Line) bool { return l.Length > longestKM })
+	failsByLength := func(l Line) bool { return l.Length > 0 && l.Faults == 0 && p.componentOf(l).perYear > 0 }
+	var lengths []float64
+	for _, l := range p.Lines {
+		if failsByLength(l) {
+			lengths = append(lengths, l.Length)
+		}
+	}
+	code := warning.AssumedUnit
+	reason := `the line is over %d km long, which is unusual in a distribution network; ` +
+		`for metres, write "length (m)" or "750 m"`
+	if evidence.AreMetres(lengths) {
+		code = warning.Refused
+		reason = `most lines are over %d km long, which those of a distribution network are not; ` +
+			`correct their unit, as in "length (m)" or "length (ft)", ` +
+			`or, if the lengths are right, give these lines faults_per_year`
+	}
+	warnOfRows(w, code, "lines", p.Lines, fmt.Sprintf(reason, evidence.LongestFeederKM),
+		func(l Line) bool { return failsByLength(l) && l.Length > evidence.LongestFeederKM })
 }
 
 func (p *Params) reviewSwitching(w *warnings) {
@@ -199,14 +213,22 @@ func (n *network) warnOfUnsupplied(b *sim.Builder, units []Unit) {
 	}
 }
 
-// setEnd sets the default end. If that applies, it names the hourly rows that the run never reaches.
+// setEnd sets the default end. If that applies, it names the hourly rows that the run never reaches,
+// and refuses them if they are more than the last days of a year.
 func (n *network) setEnd(b *sim.Builder, p *Params, end sim.Duration) {
 	if b.PeekEnd() != sim.Never {
 		return
 	}
 	b.SetEnd(sim.Time(end))
 	review := func(what string, rows int) {
-		if hours := int(end / sim.Hour); rows > hours {
+		switch hours := int(end / sim.Hour); {
+		case rows <= hours:
+		case evidence.OutlastsAYear(rows):
+			b.Warn(warning.Refused, what,
+				"%s has %d rows, of which a run with the default end would use only %d: if each row "+
+					`is an hour, write "end: %[2]d h", or "end: %[3]d h" for the first ones; `+
+					"if the steps are shorter, give the mean of each hour", what, rows, hours)
+		default:
 			b.Warn(warning.AfterEnd, what,
 				"%s has %d rows, but the run ends after the default of %d h, so the last %d are "+
 					"not used: to use them all, set end: %[2]d h", what, rows, hours, rows-hours)

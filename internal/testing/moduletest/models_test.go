@@ -16,7 +16,7 @@ const modelLibraries = `
 internal/base/boxindex internal/base/spelling internal/geo/streets internal/geo/worldmap internal/geo/orbit
 internal/formats/filetype internal/rules/script internal/program/compat internal/base/feature
 internal/reading/quantity internal/reading/timetable internal/reading/wallclock internal/results/timeshares internal/base/warning internal/base/wording
-internal/base/gaplist internal/base/rounding internal/base/timeheap
+internal/base/gaplist internal/base/rounding internal/base/timeheap internal/reading/evidence
 `
 
 // libraryHelpers lists what those libraries may import besides: more code of the same sort.
