@@ -80,6 +80,8 @@ func (b *binder) checkElementSpaces(f *field, path string, items []*node, i int)
 	case likelihood == probablySeveral && alone && !b.fromBundle():
 		b.add(n.At, path, faultf("separate values with commas, or write one value without spaces",
 			"%s is ambiguous: it may be one value or several", quote(n.Text)))
+	case likelihood == probablySeveral && hasSeveralTerms(n.Text):
+		b.warn(warning.Refused, n.At, path, f.readAsOne(n.Text, "separate values with commas"))
 	case likelihood == probablySeveral, likelihood == perhapsSeveral && alone:
 		b.warn(warning.AssumedValue, n.At, path, f.readAsOne(n.Text, "separate values with commas"))
 	}
@@ -88,12 +90,13 @@ func (b *binder) checkElementSpaces(f *field, path string, items []*node, i int)
 // checkValueSpaces refuses a single value that looks like several. "3 600 s" is plausible in a
 // scenario file, but on a command line it may be an attempt to vary a parameter.
 func (b *binder) checkValueSpaces(f *field, path string, n *node) {
-	sum := len(durationTerm.FindAllString(n.Text, 2)) > 1
-	if (sum || n.At.File == setFlag) && f.listLikelihood(n.Text) == probablySeveral {
+	if (hasSeveralTerms(n.Text) || n.At.File == setFlag) && f.listLikelihood(n.Text) == probablySeveral {
 		b.warn(warning.Refused,
 			n.At, path, f.readAsOne(n.Text, "to try several values, use sweep --vary with commas"))
 	}
 }
+
+func hasSeveralTerms(text string) bool { return len(durationTerm.FindAllString(text, 2)) > 1 }
 
 func (f *field) readAsOne(text, help string) *fault {
 	one, _ := quantity.PlainNumber(text)

@@ -167,6 +167,7 @@ func TestParameterWarnings(t *testing.T) {
 		"sizes: [50 100]":                       {`^refused: .*"50 100" is ambiguous.*commas`},
 		"sizes: [1 2 3]":                        {`^refused: .*separated by commas`},
 		"waits: [10 min 20 min]":                {`^refused: .*is ambiguous`},
+		"waits: [10 min 20 min, 1 h]":           {`^refused: .*is read as one value.*commas`},
 		"sizes: [10 100, 200]":                  {`"10 100" is read as one value.*write 10100`},
 		"sizes: [100 000 200 000]":              {`is read as one value`},
 		"waits: [1 h 30 min]":                   {`is read as one value.*write 1h30m`},

@@ -21,8 +21,8 @@ type meaning struct {
 	zone      string
 	isPeriod  bool
 	isUnnamed bool
-	// isGarbled is set for timestamps in seconds, which fastparquet 2025.12 divides by 1000.
-	isGarbled bool
+	// mayBeGarbled is set for timestamps in seconds, which fastparquet 2025.12 divides by 1000.
+	mayBeGarbled bool
 }
 
 // Doubt is a reason to warn about a table.
@@ -59,14 +59,14 @@ func (f *file) describe() {
 		case c.Unreadable != "":
 		case m.tick != 0 && c.stored == format.Int64:
 			f.describeDuration(&c, m.tick, &frame)
-		case m.isGarbled:
-			f.doubt(c.Name, warning.AssumedTime, `convert the column with as_unit("us"), or export it with pyarrow`,
-				"fastparquet may have turned these timestamps in seconds into dates of January 1970")
+		case m.mayBeGarbled && f.beginsInJanuary1970(c):
+			f.doubt(c.Name, warning.Refused, `convert the column with as_unit("us"), or export it with pyarrow`,
+				"fastparquet has turned these timestamps in seconds into dates of January 1970")
 		case m.isTimestamp && c.instant != nil:
 			f.describeTimestamp(&c, m.zone, zones)
 		case ofPandas.isPeriod && c.Kind == Int:
-			f.doubt(c.Name, warning.AssumedTime, "convert them to dates with to_timestamp",
-				"the periods of pandas are read as their numbers, counted from 1970")
+			f.doubt(c.Name, warning.Refused, "convert them to dates with to_timestamp, or to text with astype(str)",
+				"the periods of pandas would be read as their numbers, counted from 1970")
 		}
 		if ofPandas.isUnnamed && strings.HasPrefix(c.Name, rowNumbersPrefix) && c.Kind != Int {
 			c.Name = ""
@@ -79,6 +79,23 @@ func (f *file) describe() {
 	if index, found := frame.namedRange(); found {
 		f.addRange(index)
 	}
+}
+
+// beginsInJanuary1970 reports whether the first timestamp of a column is within a month of the Unix
+// epoch, as a thousandth of any date up to 2054 is.
+func (f *file) beginsInJanuary1970(c Column) bool {
+	const month, mostBytes = 31 * 24 * time.Hour, 1 << 30
+	if c.instant == nil {
+		return false
+	}
+	alone := file{data: f.data, rows: f.rows, groups: f.groups, columns: []Column{c}}
+	table := Table{Columns: alone.columns, only: &alone, rows: f.rows, limit: mostBytes}
+	for rows := table.Rows(); rows.Next(); {
+		if v := rows.Values[0]; v.Given {
+			return c.instant(v.stored).Sub(time.Unix(0, 0)).Abs() < month
+		}
+	}
+	return false
 }
 
 // readMetadata returns what pandas and Arrow say, which is nothing if the file lacks their keys.

@@ -56,11 +56,11 @@ func (f *frame) meanings() map[string]meaning {
 	meanings := map[string]meaning{}
 	for _, c := range f.Columns {
 		m := meaning{
-			tick:        ticks[c.Type],
-			isTimestamp: strings.HasPrefix(c.Type, "datetime64["),
-			isPeriod:    strings.HasPrefix(c.Type, "period["),
-			isUnnamed:   c.Name == nil,
-			isGarbled:   f.Creator.Library == "fastparquet" && strings.HasPrefix(c.Type, "datetime64[s"),
+			tick:         ticks[c.Type],
+			isTimestamp:  strings.HasPrefix(c.Type, "datetime64["),
+			isPeriod:     strings.HasPrefix(c.Type, "period["),
+			isUnnamed:    c.Name == nil,
+			mayBeGarbled: f.Creator.Library == "fastparquet" && strings.HasPrefix(c.Type, "datetime64[s"),
 		}
 		if c.Metadata != nil {
 			m.zone = c.Metadata.Zone
