@@ -151,7 +151,7 @@ func (ros *roster) keepIfSeen(b *batch) bool {
 	looks := func(t *template) bool {
 		return (t.asksOfParent(b.template) && b.public.Name == 0) || t.expects(b.template)
 	}
-	if w.instant || b.tracks != nil || !slices.ContainsFunc(w.templates, looks) {
+	if w.instant || b.mayStartLate() || !slices.ContainsFunc(w.templates, looks) {
 		return false
 	}
 	w.listings = append(w.listings, newListing(b.template, b.first, b.positions, b.publicOf))

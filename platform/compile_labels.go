@@ -57,7 +57,7 @@ func (s *scope) checkOwnLabels(o *series, call *script.Call, label callLabel) {
 // runsAtStart reports whether all listed platforms of a template run the current rule at time 0.
 func (c *compiler) runsAtStart(t *template) bool {
 	r := c.currentRule
-	startsLater := func(b *batch) bool { return b.template == t && b.tracks != nil }
+	startsLater := func(b *batch) bool { return b.template == t && b.mayStartLate() }
 	return r != nil && slices.Contains(r.triggers, c.world.started.s) &&
 		!r.node.Get("after").Written() && !slices.ContainsFunc(c.roster.batches, startsLater)
 }

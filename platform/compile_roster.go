@@ -55,6 +55,8 @@ type batch struct {
 	drawPlace func(*script.Frame) sim.Vec
 	// tracks holds the recorded track of each platform, if they have any.
 	tracks []*recorded
+	// launches holds the time at which each satellite starts, if some start after time 0.
+	launches []sim.Time
 }
 
 // read reads the section platforms and the variables of the templates. The initial value
@@ -279,7 +281,7 @@ func (ros *roster) addBatch(b *batch) {
 			t.ids = append(t.ids, id)
 		}
 		if public.Name != 0 {
-			isAbsent := b.tracks != nil && b.tracks[i].Reports[0].At > 0
+			isAbsent := b.awaitsLaunch(i) || (b.tracks != nil && b.tracks[i].Reports[0].At > 0)
 			allNamed = append(allNamed, named{t, sim.At(at), public, isAbsent})
 			w.named[id] = &allNamed[len(allNamed)-1]
 			ros.names.declareHandle(platformName, w.String(Text(public.Name)), nameKey, int(id))
@@ -333,6 +335,8 @@ func (ros *roster) addPlatforms() {
 				ros.nameFor(id, b.template, Text(b.publicOf(i).Name))
 				if b.tracks != nil {
 					w.replay.begin(ros.builder, id, b.tracks[i])
+				} else if b.awaitsLaunch(i) {
+					w.replay.appear.Init(ros.builder, id, b.launches[i], sim.None{})
 				}
 			}
 		})
@@ -356,8 +360,13 @@ func (b *batch) fill(state *core, i int, at sim.Vec, f *script.Frame) {
 	}
 	if b.tracks != nil {
 		b.tracks[i].prepare(state, f)
+	} else if b.awaitsLaunch(i) {
+		state.Absent, state.Hidden = true, true
 	}
 }
+
+// mayStartLate reports whether some platforms of the batch may start after time 0.
+func (b *batch) mayStartLate() bool { return b.tracks != nil || b.launches != nil }
 
 // placeFromPoints puts the given number of platforms at every point that the batch's key "at"
 // selects.

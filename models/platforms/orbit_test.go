@@ -5,8 +5,10 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/geo/orbit"
 	"github.com/simnode/simnode/internal/testing/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
@@ -57,7 +59,12 @@ func TestValladosVectorsComeOutOfAScenario(t *testing.T) {
 		if rules == "" {
 			continue
 		}
+		file, err := orbit.Read([]byte(lines[0] + "\n" + lines[1]))
+		if err != nil {
+			t.Fatal(err)
+		}
 		r := inOrbit(t, `
+start: `+file.Sets[0].Epoch.Format(time.DateTime)+`
 end: 1 s
 templates:
   satellite:
@@ -117,10 +124,10 @@ templates:
   site:
     parts: {sky: {is: passes, elevation: -90 deg}}
     rules: [{on: sky.set, do: "observe(pass_length, it.duration)"}]
-platforms: [{template: satellite, elements: a.tle}, {template: site}]`,
+platforms: [{template: satellite, elements: a.tle}, {template: site, at: {lat: 0 deg, lon: 0 deg}}]`,
 		"a.tle", strings.Join(append(sets["28872"][:2:2], sets["33334"][:2]...), "\n"))
 	r := c.Run(4)
-	r.Expect("decay.min", 0, 0)
+	r.Expect("decay.count", 1, 0)
 	r.Expect("decay.max", 52.5*60, 2.5*60) // between Vallado's last position and his error
 	r.Expect("pass_length.sum", r.Number("decay.max")+0.5, 0.5)
 	r.Expect("platforms.satellite", 0, 0)
@@ -202,7 +209,7 @@ platforms:
 	r.Expect("top.min", 90, 0.01)
 }
 
-func TestSatellitesAreNamedAndRepeatedSetsAreLeftOut(t *testing.T) {
+func TestSatellitesAreNamedAndBeginWithTheirNearestSets(t *testing.T) {
 	later := strings.Replace(stationElements, "08264.5", "08273.5", 1)
 	file := "DEB\n" + stationElements + "DEB\n" + later + "0 DEB\n" + strings.ReplaceAll(stationElements, "25544", "A0001") + strings.ReplaceAll(stationElements, "25544", "    7")
 	c := inOrbit(t, `
@@ -221,8 +228,8 @@ platforms:
 	r.Expect("named", 4, 0)
 	r.Expect("platforms.satellite", 5, 0)
 	r.Expect("epoch.sum", 273.51782528-306, 1e-9)
-	if warnings := fmt.Sprint(c.Load().Warnings); !regexp.MustCompile(`(?s)line 8: the checksum.*1 element sets have a duplicate.*A0001, 2008-09-20, is 41 days`).MatchString(warnings) {
-		t.Errorf("got warnings %s, want a wrong checksum, a repeated set and an old epoch",
+	if warnings := fmt.Sprint(c.Load().Warnings); !regexp.MustCompile(`(?s)line 8: the checksum.*A0001, 2008-09-20, is 41 days`).MatchString(warnings) {
+		t.Errorf("got warnings %s, want a wrong checksum and an old epoch",
 			warnings)
 	}
 }

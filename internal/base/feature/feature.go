@@ -83,6 +83,9 @@ const (
 	Tracks        = "table of tracks"
 	// KnownExport is a table of tracks in the layout of a known provider.
 	KnownExport = "known export"
+	// OrbitHistory is a file of elements that says more about a satellite than one set does, such as
+	// its decay, or from which a satellite is left out.
+	OrbitHistory = "history of a satellite"
 	// Roster is a table of platforms.
 	Roster = "table of platforms"
 	// Map is a parameter of a Go model with shapes or roads.

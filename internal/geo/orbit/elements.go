@@ -31,6 +31,8 @@ type Elements struct {
 	Epoch        time.Time
 	shape
 	motion, bStar float64
+	// launch and gone bound the satellite's life. Each is zero if the set does not say.
+	launch, gone time.Time
 }
 
 // Member is a satellite that is a platform, with the handles of its template and name.
@@ -79,6 +81,10 @@ type File struct {
 	Sets []Elements
 	// Warnings holds at most maxWarnings warnings.
 	Warnings []string
+	// Refusal is the first reason, if any, why the sets would give wrong positions.
+	Refusal string
+	// HasSplitEpochs is set if the fractions of the epochs' seconds are in a column of their own.
+	HasSplitEpochs bool
 	// err is the first error, after which the remaining lines are ignored.
 	err error
 }
@@ -145,6 +151,12 @@ func Read(data []byte) (f *File, err error) {
 func (f *File) fail(at line, help, format string, args ...any) {
 	if f.err == nil {
 		f.err = fmt.Errorf("line %d: %s; %s", at.number, fmt.Sprintf(format, args...), help)
+	}
+}
+
+func (f *File) refuse(at line, help, format string, args ...any) {
+	if f.Refusal == "" {
+		f.Refusal = fmt.Sprintf("line %d: %s; %s", at.number, fmt.Sprintf(format, args...), help)
 	}
 }
 

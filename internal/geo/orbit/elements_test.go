@@ -69,13 +69,15 @@ func TestWhatIsWrongWithElementsIsNamed(t *testing.T) {
 // FuzzRead also flies what it reads: no elements may give a position that is not finite.
 func FuzzRead(f *testing.F) {
 	f.Add([]byte(station))
+	f.Add([]byte(station + strings.Replace(station, "08264.5", "08264.6", 1)))
+	f.Add([]byte(withColumn("DECAY_DATE", "2008-09-20")))
 	f.Add([]byte("1 08195U 75081A   06176.33215444  .00000099  00000-0  11873-3 0   813\n2 08195  64.1586 279.0717 6877146 264.7651  20.2257  2.00491383225656"))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		file, err := Read(data)
 		if err != nil {
 			return
 		}
-		s := New(file.Sets[0], file.Sets[0].Epoch)
+		s := file.Histories()[0].Flight(file.Sets[0].Epoch).Satellite
 		if at, _ := s.Position(sim.Time(sim.Hour)); at.Length()*0 != 0 {
 			t.Errorf("got position %v, want a finite one", at)
 		}

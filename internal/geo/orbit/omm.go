@@ -10,6 +10,7 @@ import (
 
 	"github.com/simnode/simnode/internal/formats/csvtext"
 	"github.com/simnode/simnode/internal/formats/flaw"
+	"github.com/simnode/simnode/internal/reading/evidence"
 )
 
 // This file reads Orbit Mean-Elements Messages (OMM) in the CSV form of CelesTrak and Space-Track.
@@ -36,6 +37,7 @@ func ommSeparator(text string) byte {
 func (f *File) readOMM(text string, separator byte) {
 	scanner := csvtext.Scanner{Text: text, Separator: separator, Line: 1}
 	var header []csvtext.Cell
+	againstSGP4 := evidence.AgainstSGP4()
 	for f.err == nil {
 		cells, err := scanner.Next(nil)
 		switch {
@@ -54,6 +56,10 @@ func (f *File) readOMM(text string, separator byte) {
 			row := ommRow{line{number: cells[0].Line}, map[string]string{}}
 			for i, h := range header {
 				row.cells[strings.ToUpper(strings.TrimSpace(h.Text))] = strings.TrimSpace(cells[i].Text)
+			}
+			if field, found := againstSGP4(row.cells); found {
+				f.refuse(row.line, "download elements for SGP4", "%s is %s, %s",
+					field.Heading, flaw.Quote(row.cells[field.Heading]), field.Otherwise)
 			}
 			f.addOMM(row)
 		}
@@ -76,16 +82,9 @@ func (f *File) addOMM(row ommRow) {
 	el.anomaly = f.ommNumber(row, "MEAN_ANOMALY", -360, 360) * degree
 	el.motion = f.ommNumber(row, "MEAN_MOTION", 1e-8, 20) * turn / 1440
 	el.bStar = f.ommNumber(row, "BSTAR", -1e9, 1e9)
-	const forSGP4 = "download elements for SGP4"
-	if row.cells["EPHEMERIS_TYPE"] == "4" {
-		f.fail(row.line, forSGP4, "these elements are for SGP4-XP, according to EPHEMERIS_TYPE")
-	}
-	for _, rule := range [][2]string{
-		{"MEAN_ELEMENT_THEORY", "SGP4"}, {"TIME_SYSTEM", "UTC"}, {"REF_FRAME", "TEME"},
-	} {
-		if value := row.cells[rule[0]]; value != "" && strings.TrimPrefix(value, "SGP/") != rule[1] {
-			f.fail(row.line, forSGP4, "%s is %s, not %s", rule[0], flaw.Quote(value), rule[1])
-		}
+	el.launch = f.ommDate(row, "LAUNCH_DATE")
+	if decay := f.ommDate(row, "DECAY_DATE"); !decay.IsZero() {
+		el.gone = evidence.GoneBy(decay)
 	}
 	f.Sets = append(f.Sets, el)
 }
@@ -112,11 +111,42 @@ func (f *File) ommNumber(row ommRow, heading string, low, high float64) float64 
 // ommEpoch needs the seconds, in which a satellite moves by kilometres.
 func (f *File) ommEpoch(row ommRow) time.Time {
 	text := f.ommCell(row, "EPOCH")
-	inUTC := strings.TrimSuffix(strings.TrimSuffix(text, "Z"), "+00:00")
-	epoch, err := time.Parse(time.DateTime, strings.Replace(inUTC, "T", " ", 1))
+	epoch, err := parseUTC(text)
 	if err != nil {
 		f.fail(row.line, "expected a time in UTC such as 2026-03-01T04:52:48.472320; "+
 			"use the file as it was downloaded", "EPOCH is %s", flaw.Quote(text))
 	}
+	const fraction = "EPOCH_MICROSECONDS" // of Space-Track's class tle
+	if row.cells[fraction] != "" && epoch.Nanosecond() == 0 {
+		microseconds, err := strconv.ParseUint(row.cells[fraction], 10, 20)
+		if err != nil {
+			f.refuse(row.line, "use the file as it was downloaded",
+				"%s is %s", fraction, flaw.Quote(row.cells[fraction]))
+		}
+		f.HasSplitEpochs = true
+		return epoch.Add(time.Duration(microseconds) * time.Microsecond)
+	}
 	return epoch
+}
+
+// ommDate returns the zero time if the row has no date under the heading.
+func (f *File) ommDate(row ommRow, heading string) time.Time {
+	text := row.cells[heading]
+	if evidence.IsNoDate(text) {
+		return time.Time{}
+	}
+	date, err := time.Parse(time.DateOnly, text)
+	if err != nil {
+		date, err = parseUTC(text)
+	}
+	if err != nil {
+		f.refuse(row.line, "expected a date such as 2026-03-01, or an empty cell; "+
+			"use the file as it was downloaded", "%s is %s", heading, flaw.Quote(text))
+	}
+	return date
+}
+
+func parseUTC(text string) (time.Time, error) {
+	inUTC := strings.TrimSuffix(strings.TrimSuffix(text, "Z"), "+00:00")
+	return time.Parse(time.DateTime, strings.Replace(inUTC, "T", " ", 1))
 }

@@ -40,8 +40,6 @@ func TestWhatIsWrongWithOMMIsNamed(t *testing.T) {
 		{"15.72125391", "", `MEAN_MOTION is ""`},
 		{".0006703", "1", "ECCENTRICITY"},
 		{":40.104192", "", "EPOCH is"},
-		{",0,U", ",4,U", "SGP4-XP"},
-		{"CLASSIFICATION_TYPE", "TIME_SYSTEM", `TIME_SYSTEM is "U", not UTC`},
 		{"ISS (", `"ISS (`, "line 2"},
 	} {
 		_, err := Read([]byte(strings.Replace(stationOMM, c[0], c[1], 1)))

@@ -80,6 +80,10 @@ type Satellite struct {
 	drag drag
 	// deep is nil if the period is below 225 minutes.
 	deep *deepSpace
+	// handovers lead to the satellite's later sets, in order.
+	handovers []handover
+	// gone is the second of the run from which the satellite has no position. It may be infinite.
+	gone float64
 }
 
 // drag holds the coefficients of what the atmosphere does to the elements.
@@ -95,6 +99,7 @@ func New(el Elements, start time.Time) *Satellite {
 		Epoch:    el.Epoch.Sub(start).Seconds(),
 		sidereal: siderealAngle(start),
 		initial:  el.shape,
+		gone:     math.Inf(1),
 	}
 	theta := fp.Cos(el.inclination)
 	theta2 := theta * theta
@@ -178,9 +183,8 @@ func newDrag(sat *Satellite, bStar, nodeRate float64) drag {
 	return d
 }
 
-// TEME returns the position in metres, some seconds after the start of the run. Its axes are those
-// of the true equator and the mean equinox.
-func (s *Satellite) TEME(seconds float64) (sim.Vec, error) {
+// propagate is TEME for the satellite's own set of elements alone.
+func (s *Satellite) propagate(seconds float64) (sim.Vec, error) {
 	t := (seconds - s.Epoch) / 60
 	d := &s.drag
 	a := s.a

@@ -67,5 +67,6 @@ func since14() []correction {
 		row(v15, "routes between stations that were rounded down", "routes that add up to almost 1"),
 		row(v15, "the mean, least and greatest of an empty total", "total + zero of a sample"),
 		row(v15, agedWaits, "random wait + fork"),
+		row(v15, "the launches, decays and later elements of satellites", "history of a satellite"),
 	}
 }

@@ -9,6 +9,8 @@
 // knows no scenario: a reader collects each [Column], asks, and words the refusal. Each subject has
 // a file:
 //
+//   - grids.go: the lengths of power lines, and the steps of hourly profiles
+//   - orbits.go: the model behind the elements of satellites, and their dates of decay
 //   - roads.go: the properties of roads that are drawn as lines
 package evidence
 

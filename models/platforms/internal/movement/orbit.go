@@ -57,7 +57,7 @@ func installOrbiter(slot *platform.Slot, set *orbiterSettings) {
 		set:   set,
 		fleet: *platform.Shared[orbit.Fleet](slot),
 		decayed: platform.DefineSignal[sim.None](slot, "decayed",
-			"SGP4 cannot compute any further positions for it, and it is removed"),
+			"its date of decay has passed, or SGP4 gives no further positions for it, and it is removed"),
 	}
 	o.renew = platform.DefineEvent(slot, "leg", sim.System, o.fly)
 	if !kinematics.GeometryOf(slot.World()).Earth {
@@ -71,7 +71,7 @@ func installOrbiter(slot *platform.Slot, set *orbiterSettings) {
 			at, _ := o.of(p).Position(p.Now()) // fly removes the platform before SGP4 fails
 			return at
 		}).Drifts()
-	platform.Attribute(slot, "epoch", "s", "the epoch of its orbital elements, relative to the start of the run",
+	platform.Attribute(slot, "epoch", "s", "the epoch of the elements with which it begins, relative to the start of the run",
 		func(p *platform.Platform) float64 { return o.of(p).Epoch })
 	platform.Function(slot, "teme", "", "its position at any time, in the inertial frame of SGP4",
 		func(p *platform.Platform, m moment) inertial {
