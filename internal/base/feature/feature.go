@@ -97,6 +97,16 @@ const (
 	JoinedTimes = "date beside a time of day"
 )
 
+// The features of road networks.
+const (
+	// RoadProperties is a file of lines whose classes or directions are told by their values.
+	RoadProperties = "road properties by their values"
+	// JoinedEnds is a file of lines in which an end is joined to a line across a gap.
+	JoinedEnds = "ends of lines across a gap"
+	// Ferry is a network with a ferry or a shuttle train.
+	Ferry = "ferry"
+)
+
 // The features of the models grid and queue.
 const (
 	// InexactRoutes is a station whose routes add up to almost 1.

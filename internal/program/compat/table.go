@@ -66,6 +66,10 @@ func since14() []correction {
 		row(v15, "the limit on spawning at one instant", "spawn of its own kind"),
 		row(v15, "routes between stations that were rounded down", "routes that add up to almost 1"),
 		row(v15, "the mean, least and greatest of an empty total", "total + zero of a sample"),
+		// A Go model cannot report what the roads of its map have.
+		row(v15, "classes and directions in files of lines", "road properties by their values", "map as a parameter"),
+		row(v15, "ends of lines that almost touch", "ends of lines across a gap", "map as a parameter"),
+		row(v15, "ferries", "ferry", "map as a parameter"),
 		row(v15, agedWaits, "random wait + fork"),
 		row(v15, "the launches, decays and later elements of satellites", "history of a satellite"),
 	}
