@@ -218,22 +218,22 @@ type Table struct {
 //	likely:"kW"      the unit to propose for numbers without one
 //	standard:"yes"   tables usually lack this optional column, so no unused one is taken for it
 //	rare:"yes"       a heading that resembles this optional column gets a warning, not an error
-func (v Node) Table(row reflect.Type) (Table, bool) { return v.table(row, false) }
+func (v Node) Table(row reflect.Type) (Table, bool) { return v.table(row, ofScenario) }
 
 // Recording is Table for what a receiver or logger wrote. An optional cell that cannot be read, or
 // stands for no value, counts as empty, and any other row that cannot be read is left out. Both
 // get a warning. The table is refused if most of its rows, or most of a column, cannot be read.
 // A known export of tracks gives the columns id, time, name and alt, and the units of all.
-func (v Node) Recording(row reflect.Type) (Table, bool) { return v.table(row, true) }
+func (v Node) Recording(row reflect.Type) (Table, bool) { return v.table(row, ofRecording) }
 
-func (v Node) table(row reflect.Type, recorded bool) (Table, bool) {
+func (v Node) table(row reflect.Type, purpose tablePurpose) (Table, bool) {
 	declared, err := newField(reflect.StructField{Name: "Table", Type: reflect.SliceOf(row), Tag: `table:"yes"`}, "param")
 	if err != nil {
 		v.Errorf(modelBugHelp, "%v", err)
 		return Table{}, false
 	}
 	d, key := v.doc, declared.typ
-	if recorded {
+	if purpose == ofRecording {
 		key = reflect.PointerTo(key)
 	}
 	f := v.read(key, maxTable, func(name string, data []byte, f *parsedFile) bool {
@@ -241,7 +241,7 @@ func (v Node) table(row reflect.Type, recorded bool) (Table, bool) {
 		defer d.adopt(&problems)
 		f.calendar = d.currentCalendar()
 		r := v.newReader(declared, name, data, &problems)
-		r.calendar, r.recorded = &f.calendar, recorded
+		r.calendar, r.purpose = &f.calendar, purpose
 		f.value = d.parsed.read(r, f.sum)
 		return problems.count == 0
 	})
@@ -320,14 +320,14 @@ func (v Node) FirstCells(column string, n int) []string {
 
 func (t *tableReader) firstCells(n int) (texts []string) {
 	t.begin() // A title may look like data if only one column is known, so problems do not count.
-	if len(t.columns) == 0 {
+	if t.header == nil || len(t.header.columns) == 0 {
 		return nil
 	}
-	for row := range t.rows {
+	for row := range t.body.rows {
 		if len(texts) >= n {
 			break
 		}
-		texts = append(texts, strings.Clone(t.columns[0].in(row).Text))
+		texts = append(texts, strings.Clone(t.header.columns[0].in(row).Text))
 	}
 	return texts
 }

@@ -45,18 +45,3 @@ func isNamedAsMap(name string) bool {
 	extensions := []string{".osm", ".pbf", ".geojson", ".gpx", ".tntp", ".shp"}
 	return slices.Contains(extensions, strings.ToLower(path.Ext(name)))
 }
-
-// uses notes a feature of the table's rows.
-func (t *tableReader) uses(name string) {
-	if !slices.Contains(t.features, name) {
-		t.features = append(slices.Clip(t.features), name) // A draft of the reader shares the list.
-	}
-}
-
-// allFeatures returns the features of the table's file and rows.
-func (t *tableReader) allFeatures() []string {
-	if t.parquet == nil {
-		return t.features
-	}
-	return append(slices.Clip(t.features), feature.Parquet)
-}

@@ -48,6 +48,8 @@ type field struct {
 	// min, max and above are the limits from the tags of those names, or nil.
 	min, max, above *limit
 	enum            []string
+	// checkedChoices holds the values of a text column that its caller allows, and checks itself.
+	checkedChoices []string
 	// key and optional apply only to columns.
 	key, optional bool
 	// also holds a column's further headings, the preferred one first.

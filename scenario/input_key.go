@@ -114,7 +114,7 @@ func (l *loader) parseInputs(p *sim.Program, name string, mapping tableMapping) 
 	r.mapping = mapping
 	p.Journal = sim.NewJournal(readInputTable(r, p))
 	p.Journal.Forget(gone)
-	return r.allFeatures(), r.problemCount == 0
+	return r.features(), r.log.count == 0
 }
 
 // journal hashes the inputs of a run. It adds nothing if there are none.

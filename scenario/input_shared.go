@@ -24,7 +24,7 @@ type readTable struct {
 	warnings []placedWarning
 	// calendar has the start that the table's dates imply, if the scenario had none.
 	calendar calendar
-	// features is tableReader.allFeatures.
+	// features is tableReader.features.
 	features []string
 }
 

@@ -52,28 +52,28 @@ func readInputTable(r *tableReader, p *sim.Program) []sim.Input {
 	ahead := bufio.NewReader(t.tableReader.input)
 	t.tableReader.input = ahead
 	if head, _ := ahead.Peek(64); jsonLine.Match(head) { // begin reports an error of reading
-		t.problem(1, 1, "", faultf("a table of inputs is CSV; for lines of JSON, use run --feed FILE", "the file starts with a JSON object"))
+		t.log.problem(1, 1, "", faultf("a table of inputs is CSV; for lines of JSON, use run --feed FILE", "the file starts with a JSON object"))
 		return nil
 	}
 	if !t.begin() {
 		return nil
 	}
-	for row := range t.rows {
+	for row := range t.body.rows {
 		if len(t.known.all) > 0 {
 			break
 		}
 		if slices.ContainsFunc(row, func(c cell) bool { return c.Text == stretch.Input }) {
-			t.problem(row[0].Line, 1, "", nothingStretches(p))
+			t.log.problem(row[0].Line, 1, "", nothingStretches(p))
 			return nil
 		}
-		t.problem(row[0].Line, 1, "", faultf("remove the table, or use it with the scenario that it was written for",
+		t.log.problem(row[0].Line, 1, "", faultf("remove the table, or use it with the scenario that it was written for",
 			"model %s accepts no inputs in this scenario", p.Model.Name))
 		return nil
 	}
 	t.bindColumns(indexes)
-	t.findDates()
+	t.settleDates()
 	t.eachRow(t.readInput)
-	if t.problemCount == 0 {
+	if t.log.count == 0 {
 		t.warnOfInputs()
 	}
 	return t.inputs
@@ -92,12 +92,19 @@ func (t *inputTable) declareColumns() map[*sim.InputInfo][]int {
 		{name: "sequence", kind: uintField, typ: reflect.TypeFor[uint64](), measure: quantity.NewMeasure(""), optional: true,
 			tag: `standard:"yes"`}}
 	indexes := map[*sim.InputInfo][]int{}
-	t.choices = map[string][]string{}
+	choices := map[string][]string{}
+	addChoices := func(column string, texts ...string) {
+		for _, text := range texts {
+			if !slices.Contains(choices[column], text) {
+				choices[column] = append(choices[column], text)
+			}
+		}
+	}
 	for _, info := range t.known.all {
-		t.addChoices("input", info.Name)
+		addChoices("input", info.Name)
 		for i := range info.Fields {
 			f := inputField(&info.Fields[i])
-			t.addChoices(f.name, info.Fields[i].Enum...)
+			addChoices(f.name, info.Fields[i].Enum...)
 			at := slices.IndexFunc(columns, func(c *field) bool {
 				return c.name == f.name && c.kind == f.kind && c.measure.Name == f.measure.Name
 			})
@@ -108,13 +115,16 @@ func (t *inputTable) declareColumns() map[*sim.InputInfo][]int {
 			indexes[info] = append(indexes[info], at)
 		}
 	}
+	for _, c := range columns {
+		c.checkedChoices = choices[c.name]
+	}
 	t.field = &field{kind: tableField, columns: columns}
 	return indexes
 }
 
 // bindColumns names the columns that were found, and hides from each the rows of other inputs.
 func (t *inputTable) bindColumns(indexes map[*sim.InputInfo][]int) {
-	c := t.columns
+	c := t.header.columns
 	t.time = c[0]
 	t.entity = c[1]
 	t.input = c[2]
@@ -127,7 +137,7 @@ func (t *inputTable) bindColumns(indexes map[*sim.InputInfo][]int) {
 			t.fields[info], users[c[i]] = append(t.fields[info], c[i]), append(users[c[i]], info.Name)
 		}
 	}
-	for _, c := range t.columns {
+	for _, c := range t.header.columns {
 		if names := users[c]; names != nil {
 			c.applies = func(row []cell) bool { return slices.Contains(names, t.inputName(row)) }
 		}
@@ -149,7 +159,7 @@ func (t *inputTable) inputName(row []cell) string {
 
 // readInput reads one row, and reports whether it has no problem.
 func (t *inputTable) readInput(row []cell) bool {
-	before := t.problemCount
+	before := t.log.count
 	if !t.accepts(row) {
 		return false
 	}
@@ -177,11 +187,11 @@ func (t *inputTable) readInput(row []cell) bool {
 	for i, c := range t.fields[info] {
 		in.Values[i] = t.readValue(c, row, info, &info.Fields[i])
 	}
-	if t.checkOtherCells(row, info); t.problemCount > before {
+	if t.checkOtherCells(row, info); t.log.count > before {
 		return false
 	}
 	if err := info.Check(in.Values); err != nil {
-		t.problem(row[0].Line, 1, "", faultf("change or remove the row", "input %s is rejected: %s", info.Name, shorten(err.Error())))
+		t.log.problem(row[0].Line, 1, "", faultf("change or remove the row", "input %s is rejected: %s", info.Name, shorten(err.Error())))
 		return false
 	}
 	t.keep(in, row)
@@ -190,8 +200,10 @@ func (t *inputTable) readInput(row []cell) bool {
 
 // refuse reports a fault in a cell, or at the start of a row that lacks the cell.
 func (t *inputTable) refuse(c *column, row []cell, f *fault) {
-	t.problem(cmp.Or(c.in(row).Line, row[0].Line), max(c.in(row).Column, 1), c.name,
-		t.withValuesProposal(c, row, f))
+	if !t.log.isFull() {
+		f = t.proposals.withValuesProposal(c, row, f)
+	}
+	t.log.problem(cmp.Or(c.in(row).Line, row[0].Line), max(c.in(row).Column, 1), c.name, f)
 }
 
 func (t *inputTable) readTime(row []cell) sim.Time {
@@ -335,7 +347,7 @@ func inputText(of *sim.InputField, text string) (string, *fault) {
 
 // checkOtherCells reports values in the columns of fields that a row's input does not have.
 func (t *inputTable) checkOtherCells(row []cell, info *sim.InputInfo) {
-	columns := t.columns[len(sim.InputColumns()):]
+	columns := t.header.columns[len(sim.InputColumns()):]
 	for i, c := range columns {
 		same := func(other *column) bool { return other.at == c.at }
 		if c.at < 0 || c.at >= len(row) || row[c.at].Text == "" || isMissingMarker(row[c.at].Text) ||
@@ -349,7 +361,7 @@ func (t *inputTable) checkOtherCells(row []cell, info *sim.InputInfo) {
 				help += " " + strconv.Quote(f.Name)
 			}
 		}
-		t.problem(row[c.at].Line, row[c.at].Column, c.name, faultf(help, "input %s has no field %s", info.Name, c.name))
+		t.log.problem(row[c.at].Line, row[c.at].Column, c.name, faultf(help, "input %s has no field %s", info.Name, c.name))
 	}
 }
 
@@ -380,19 +392,15 @@ func lateHelp(text string) string {
 }
 
 func (t *inputTable) warnOfInputs() {
-	switch {
-	case t.lines.count > 0:
-		t.warnOfTable()
-	case !t.isJournal():
-		t.warnOfSheet()
-		t.refuseEmpty()
+	if t.lines.count > 0 || !t.isJournal() {
+		t.review()
 	}
 	if t.late.count > 0 {
-		t.warnOf(warning.AfterEnd, t.late, t.time.name, faultf(lateHelp(t.late.first.Text),
+		t.log.warnOf(warning.AfterEnd, t.late, t.time.name, faultf(lateHelp(t.late.first.Text),
 			"the row is not used, because %s is not before the end of the run, %v", quote(t.late.first.Text), t.program.End))
 	}
 	if t.repeats.count > 0 {
-		t.warnOf(warning.RowsLeftOut,
+		t.log.warnOf(warning.RowsLeftOut,
 			t.repeats, "", faultf("remove it, or give it a unique sequence number",
 				"the row is not used, because it repeats an earlier one with the same participant and sequence"))
 	}

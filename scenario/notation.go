@@ -7,7 +7,6 @@ import (
 
 	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/base/warning"
-	"github.com/simnode/simnode/internal/formats/csvtext"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
@@ -88,17 +87,6 @@ func (f *field) assumptionCode(text string, assumed *fault) string {
 		return warning.AssumedTime
 	}
 	return warning.AssumedUnit
-}
-
-// continuesAsData reports whether the 1/h in the first row of a column is a rate rather than the
-// unit of the rows below: there are none, or the next is as full and has a unit of its own.
-func (t *tableReader) continuesAsData(c *column, first []cell, rest csvtext.Scanner) bool {
-	next, _ := rest.Next(nil)
-	next = t.translate(next)
-	n := cellNumeral(c.in(next).Text)
-	_, unit := quantity.CutNumber("1" + n.Rest)
-	hasUnit := n.Body != "" && unit != ""
-	return len(next) == 0 || (hasUnit && csvtext.Filled(first) >= csvtext.Filled(next))
 }
 
 // keepsOwnUnit reports whether a param that a scenario declares with this text holds a number of

@@ -76,7 +76,7 @@ func (sr sweepReader) readObserved(n *node, series []string) (list []Observed) {
 	if t == nil {
 		return nil
 	}
-	clock := t.columns[0]
+	clock := t.header.columns[0]
 	heading := renamed(t.header.cells, t.header.renamings)[clock.at].Text
 	if u, is := quantity.SpelledUnit(strings.ToLower(heading)); is && u.Dimension == quantity.Duration && clock.unit == "" {
 		clock.setKnownUnit(u)
@@ -84,7 +84,7 @@ func (sr sweepReader) readObserved(n *node, series []string) (list []Observed) {
 	}
 	good := t.eachSweepRow(func(row []cell) {
 		at := t.readCell(clock, row)
-		for i, c := range t.columns[1:] {
+		for i, c := range t.header.columns[1:] {
 			if v := t.readCell(c, row); v.IsValid() && at.IsValid() {
 				o := &list[i]
 				o.Times, o.Values = append(o.Times, sim.Duration(at.Int())), append(o.Values, v.Float())
@@ -93,9 +93,9 @@ func (sr sweepReader) readObserved(n *node, series []string) (list []Observed) {
 	})
 	for _, o := range list {
 		if good && len(o.Values) == 0 {
-			t.problem(t.header.cells[0].Line, 1, o.Series, faultf("fill it in, or remove it from series", "the column has no values"))
+			t.log.problem(t.header.cells[0].Line, 1, o.Series, faultf("fill it in, or remove it from series", "the column has no values"))
 		} else if good && len(list) > 1 && slices.Min(o.Values) == 0 && slices.Max(o.Values) == 0 {
-			t.problem(t.header.cells[0].Line, 1, o.Series, faultf("remove it from series",
+			t.log.problem(t.header.cells[0].Line, 1, o.Series, faultf("remove it from series",
 				"all its values are 0, so it cannot be weighed against the other series"))
 		}
 	}

@@ -37,11 +37,13 @@ func (sr sweepReader) openSweepTable(path string, n *node, columns []*field) *ta
 		// A start that is assumed here must not reach other tables: a single run would lack it.
 		t.calendar = new(sr.calendar)
 	}
-	t.ofPoints = path == pointTableKey
+	if path == pointTableKey {
+		t.purpose = ofPoints
+	}
 	if !t.begin() {
 		return nil
 	}
-	t.findDates()
+	t.settleDates()
 	return t
 }
 
@@ -55,12 +57,12 @@ func (t *tableReader) eachSweepRow(take func([]cell)) bool {
 		return ok
 	})
 	if t.count == 0 || t.count > maxSweepRows {
-		t.problem(t.header.cells[0].Line, 1, "", faultf(fmt.Sprintf("expected 1 to %d", maxSweepRows), "the table has %d rows", t.count))
+		t.log.problem(t.header.cells[0].Line, 1, "", faultf(fmt.Sprintf("expected 1 to %d", maxSweepRows), "the table has %d rows", t.count))
 	}
-	if t.problemCount == 0 {
-		t.warnOfTable()
+	if t.log.count == 0 {
+		t.review()
 	}
-	return t.problemCount == 0
+	return t.log.count == 0
 }
 
 // pointColumns returns a column for everything that can be varied, whose further heading is its
@@ -96,31 +98,31 @@ func setsParam(c *column) bool { return len(c.also) > 0 }
 // would otherwise not be varied. It reports whether there is none.
 func (t *tableReader) checkPointHeadings() bool {
 	const notes = "begin its heading with " + notesPrefix + " to keep it as notes"
-	for _, i := range t.unusedColumns() {
+	for _, i := range t.header.unusedColumns() {
 		h := t.header.cells[i]
 		name, isPath := strings.CutPrefix(h.Text, "params.")
-		repeated := slices.IndexFunc(t.columns, func(c *column) bool {
+		repeated := slices.IndexFunc(t.header.columns, func(c *column) bool {
 			like, _ := c.namedBy(name)
 			return c.at >= 0 && like != unlike && setsParam(c)
 		})
-		meant := slices.IndexFunc(t.columns, func(c *column) bool {
+		meant := slices.IndexFunc(t.header.columns, func(c *column) bool {
 			isAbsent := c.at < 0 && setsParam(c)
-			return isAbsent && c.resembles(name) && t.couldHold(&column{field: c.field, at: i})
+			return isAbsent && c.resembles(name) && t.body.couldHold(&column{field: c.field, at: i})
 		})
 		switch {
 		case repeated >= 0:
-			c := t.columns[repeated]
-			t.problem(h.Line, h.Column, "", faultf("remove one, or "+notes,
+			c := t.header.columns[repeated]
+			t.log.problem(h.Line, h.Column, "", faultf("remove one, or "+notes,
 				"the columns %s and %s both set %s", quote(t.header.cells[c.at].Text), quote(h.Text), c.also[0]))
 		case meant >= 0:
-			help := fmt.Sprintf("did you mean %q? rename the column, or %s", t.columns[meant].name, notes)
-			t.problem(h.Line, h.Column, "", t.withProposal(faultf(help, "%s is not a parameter", quote(h.Text)), t.columns[meant]))
+			help := fmt.Sprintf("did you mean %q? rename the column, or %s", t.header.columns[meant].name, notes)
+			t.log.problem(h.Line, h.Column, "", t.proposals.withProposal(faultf(help, "%s is not a parameter", quote(h.Text)), t.header.columns[meant]))
 		case isPath:
 			help := choiceHelp(name, "headings", fieldNames(t.field.columns))
-			t.problem(h.Line, h.Column, "", faultf(help, "%s is not a parameter", quote(h.Text)))
+			t.log.problem(h.Line, h.Column, "", faultf(help, "%s is not a parameter", quote(h.Text)))
 		}
 	}
-	return t.problemCount == 0
+	return t.log.count == 0
 }
 
 // readPointTable makes a factor of each column of sweep.table.
@@ -131,7 +133,7 @@ func (sr sweepReader) readPointTable(n *node) {
 	}
 	var given []*column
 	var names *column
-	for _, c := range t.columns {
+	for _, c := range t.header.columns {
 		switch {
 		case c.at < 0:
 		case setsParam(c):
@@ -141,14 +143,14 @@ func (sr sweepReader) readPointTable(n *node) {
 		}
 	}
 	if len(given) == 0 {
-		help := choiceHelp("", "headings", fieldNames(t.field.columns)) + "; " + t.headerHelp()
-		t.problem(t.header.cells[0].Line, 1, "", t.withProposal(faultf(help, "no column is named after a parameter")))
+		help := choiceHelp("", "headings", fieldNames(t.field.columns)) + "; " + t.header.help()
+		t.log.problem(t.header.cells[0].Line, 1, "", t.proposals.withProposal(faultf(help, "no column is named after a parameter")))
 		return
 	}
 	slices.SortStableFunc(given, func(a, b *column) int { return a.at - b.at })
 	for _, c := range given {
 		h := t.header.cells[c.at]
-		f := &factor{Factor: Factor{Path: c.also[0]}, at: t.place(h.Line, h.Column), tabled: true}
+		f := &factor{Factor: Factor{Path: c.also[0]}, at: t.log.place(h.Line, h.Column), tabled: true}
 		if problem := sr.resolve(f); problem != nil {
 			sr.add(f.at, f.key(), problem)
 			return
@@ -159,14 +161,14 @@ func (sr sweepReader) readPointTable(n *node) {
 	t.eachSweepRow(func(row []cell) {
 		if names != nil { // The text counts as it stands: "None" and "007" are names too.
 			in := names.in(row)
-			sr.addName(t.place(row[0].Line, in.Column), in.Text)
+			sr.addName(t.log.place(row[0].Line, in.Column), in.Text)
 		}
 		for i, c := range given {
 			v, in := t.readCell(c, row), c.in(row)
-			if t.problemCount == 0 {
+			if t.log.count == 0 {
 				f := sr.factors[i]
 				f.Unit = f.field.unitOf("1 "+c.unit, "1 "+cellNumeral(in.Text).Rest)
-				items[i] = append(items[i], sr.cellNode(f, t.place(row[0].Line, in.Column), v))
+				items[i] = append(items[i], sr.cellNode(f, t.log.place(row[0].Line, in.Column), v))
 			}
 		}
 	})

@@ -45,7 +45,7 @@ func (t *tableReader) readBlocks() reflect.Value {
 	for t.count < leadingRows && t.scanner.Fill() {
 		t.appendParts(all, []reflect.Value{t.readUntil(t.scanner.Offset() + 1)})
 	}
-	if t.split != nil { // Finding the blocks would scan the text again.
+	if t.body.split != nil { // Finding the blocks would scan the text again.
 		t.appendParts(all, []reflect.Value{t.readUntil(int64(len(t.scanner.Text)))})
 	}
 	rounds := slices.Collect(slices.Chunk(t.blocksFrom(t.scanner), draftsPerWorker*t.team.Size()))
@@ -66,7 +66,7 @@ func (t *tableReader) readBlocks() reflect.Value {
 func (t *tableReader) readRound(blocks []block) []reflect.Value {
 	drafts := make([]*tableReader, len(blocks))
 	rows := make([]reflect.Value, len(blocks))
-	if t.team.Size() > 1 && len(blocks) > 1 && t.problemCount == 0 {
+	if t.team.Size() > 1 && len(blocks) > 1 && t.log.count == 0 {
 		t.surveyBlocks()
 		t.team.Each(len(blocks), func(i int) {
 			drafts[i] = t.newDraft(blocks[i])
@@ -126,19 +126,19 @@ func (t *tableReader) appendParts(rows reflect.Value, parts []reflect.Value) {
 
 // surveyBlocks is surveyMarks in parallel. Each draft would otherwise survey the whole table.
 func (t *tableReader) surveyBlocks() {
-	if t.surveyed {
+	if t.cells.surveyed {
 		return
 	}
-	blocks := t.blocksFrom(t.body)
+	blocks := t.blocksFrom(t.body.start)
 	found := make([]columnMarks, len(blocks))
 	t.team.Each(len(blocks), func(i int) {
 		b := blocks[i]
-		found[i] = t.marksIn(func(yield func([]cell) bool) { t.scanRows(&b.start, b.end, yield) })
+		found[i] = t.cells.marksIn(func(yield func([]cell) bool) { t.body.scanRows(&b.start, b.end, yield) })
 	})
 	for _, marks := range found {
-		t.addMarks(marks)
+		t.cells.addMarks(marks)
 	}
-	t.surveyed = true
+	t.cells.surveyed = true
 }
 
 // newDraft returns a reader of one block. A draft changes nothing that it shares with t.
@@ -146,31 +146,26 @@ func (t *tableReader) newDraft(b block) *tableReader {
 	draft := *t
 	draft.isDraft = true
 	draft.scanner = b.start
-	draft.problems = &problemList{}
-	draft.problemCount = maxTableProblems // Further problems are only counted.
-	draft.rowFindings = rowFindings{count: leadingRows, hasValues: make([]bool, len(t.hasValues))}
-	if t.spellings != nil {
-		draft.spellings = spellings{}
-	}
-	draft.columns = make([]*column, len(t.columns))
-	for i, c := range t.columns {
-		own := *c
-		own.cellFindings = cellFindings{}
-		draft.columns[i] = &own
-	}
+	draft.rowFindings = rowFindings{count: leadingRows}
+	draft.log = t.log.aside()
+	draft.log.count = maxTableProblems // Further problems are only counted.
+	draft.header = t.header.withoutFindings()
+	draft.body = t.body.under(draft.header)
+	draft.cells = t.cells.copyFor(draft.body)
+	draft.totals = newTotalRows(draft.body, draft.cells, draft.log)
 	return &draft
 }
 
 // canAdopt reports whether t would read its next block just as the draft has.
 func (t *tableReader) canAdopt(draft *tableReader) bool {
-	if draft.problemCount > maxTableProblems || draft.usedSums {
+	if draft.log.count > maxTableProblems || draft.totals.usedSums {
 		return false
 	}
-	if !t.spellings.agrees(draft.spellings) {
+	if !t.spellings.agrees(draft.cells.spellings) {
 		return false
 	}
-	for i, c := range t.columns {
-		for key := range draft.columns[i].seen {
+	for i, c := range t.header.columns {
+		for key := range draft.header.columns[i].seen {
 			if _, duplicate := c.seen[key]; duplicate {
 				return false
 			}
@@ -182,16 +177,16 @@ func (t *tableReader) canAdopt(draft *tableReader) bool {
 // adopt leaves t as if it had read the draft's block.
 func (t *tableReader) adopt(draft *tableReader) {
 	t.scanner = draft.scanner
-	maps.Copy(t.spellings, draft.spellings)
-	for i, c := range t.columns {
-		c.adopt(&draft.columns[i].cellFindings, t.lines.count)
+	maps.Copy(t.spellings, draft.cells.spellings)
+	for i, c := range t.header.columns {
+		c.adopt(&draft.header.columns[i].cellFindings, t.lines.count)
 	}
 	t.count += draft.count - leadingRows
 	t.lines.extend(draft.lines)
 	t.gaps.extend(draft.gaps)
 	t.oddRows.extend(draft.oddRows)
-	for i, has := range draft.hasValues {
-		t.hasValues[i] = t.hasValues[i] || has
+	for i, has := range draft.header.hasValues {
+		t.header.hasValues[i] = t.header.hasValues[i] || has
 	}
 }
 

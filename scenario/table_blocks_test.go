@@ -76,13 +76,15 @@ func TestTablesDoNotDependOnWorkersOrBlocks(t *testing.T) {
 		recorded := r.IntN(3) == 0
 		read := func(workers, blockBytes int) string {
 			reader := depotReader(t, text)
-			reader.recorded = recorded
+			if recorded {
+				reader.purpose = ofRecording
+			}
 			reader.team.Workers = workers
 			reader.blockBytes = blockBytes
 			rows := reader.read()
-			accepted[reader.problemCount == 0]++
-			found := fmt.Sprintf("%v\n%+v\n%+v\n%v", rows, *reader.problems, *reader.tableFile(), reader.gaps)
-			for _, c := range reader.columns {
+			accepted[reader.log.count == 0]++
+			found := fmt.Sprintf("%v\n%+v\n%+v\n%v", rows, *reader.log.problems, *reader.tableFile(), reader.gaps)
+			for _, c := range reader.header.columns {
 				found += fmt.Sprintln(c.total, c.subtotal, c.totals)
 			}
 			return found
@@ -105,7 +107,7 @@ func TestPlainBlocksAreNotReadTwice(t *testing.T) {
 	reader.team = parallel.Team{Workers: 2}
 	reader.blockBytes = 100
 	if !reader.begin() {
-		t.Fatal(reader.problems.err())
+		t.Fatal(reader.log.problems.err())
 	}
 	reader.surveyBlocks()
 	blocks := reader.blocksFrom(reader.scanner)

@@ -5,118 +5,51 @@ import (
 	"iter"
 	"reflect"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/sim"
 )
 
-// column is a declared column of a table, with what is known about it in one file.
-type column struct {
-	*field
-	// at is the column's index in a row, or -1 if the file lacks the column.
-	at int
-	// unit is the one that the header gives, if any.
-	unit string
-	// writtenUnit takes the place of unit in a column that has the tag any_unit.
-	writtenUnit string
-	// clockUnit is h or min if the header gives the unit of the first part of a time like 1:30.
-	clockUnit string
-	// unitAssumed is set if neither the header nor the column's name gives the unit of bare
-	// numbers.
-	unitAssumed bool
-	// osmSpeed is set for the column maxspeed of OpenStreetMap, which also holds lists and words.
-	osmSpeed bool
-	// exported is nil unless the table is a known export.
-	exported *exportedCells
-	// dated is set if the cells are dates.
-	dated bool
-	// order is that of dates that end with the year; see findDateOrder.
-	order quantity.DateOrder
-	// utc is set if the header says that the column's dates are in UTC.
-	utc bool
-	// suspects, unless nil, holds the hashes of the only values that may occur twice; see
-	// findSuspects.
-	suspects map[uint64]bool
-	// proven are the decimal marks that its cells prove; see surveyMarks.
-	proven quantity.Marks
-	// parsedDefault is the value of an empty cell, once there has been one.
-	parsedDefault reflect.Value
-	// applies, unless nil, selects the rows that have the column.
-	applies func(row []cell) bool
-	cellFindings
+// cellParser turns the text of a cell into the value of its column. It reports nothing.
+type cellParser struct {
+	header    *tableHeader
+	body      *tableBody
+	calendar  *calendar
+	spellings spellings
+	// proven holds the decimal marks that the table's numbers prove. It is valid once surveyed is
+	// set.
+	proven   quantity.Marks
+	surveyed bool
 }
 
-// cellFindings is what the cells of a column have shown so far. adopt joins those of two blocks.
-type cellFindings struct {
-	// bare counts the cells that were read in the assumed unit.
-	bare warnedCells
-	// assumed counts the cells that needed another assumption.
-	assumed warnedCells
-	// thousands counts the cells such as 12.345 whose only mark was taken to separate thousands.
-	thousands warnedCells
-	// percents counts the cells with a percent sign.
-	percents warnedCells
-	// nonPercents counts the non-zero cells without a percent sign.
-	nonPercents warnedCells
-	// odd counts the cells that cannot be read, and count as empty.
-	odd oddCells
-	// notAvailable counts the cells of a recording that stand for no value.
-	notAvailable warnedCells
-	// unknown counts the cells such as n/a that the model cannot tell from empty ones.
-	unknown warnedCells
-	// zeros counts the cells with a 0 in a column that has the tag zero.
-	zeros warnedCells
-	// missing lists the rows that have no value in the column, for Table.Missing.
-	missing []int
-	// seen holds the line of each value of a key column.
-	seen map[any]int
-	// total is the sum of the column so far.
-	total float64
-	// subtotal is the sum since the last totals row.
-	subtotal float64
-	// totals notices numbers that are sums of earlier ones.
-	totals totalFinder
-	// addends holds the numbers that a draft has read, so that the sums are rounded in row order.
-	addends []float64
-	// converted holds the values of some cells by their text; see cachedValue.
-	converted map[string]reflect.Value
-}
-
-func (c *cellFindings) addToSums(x float64) {
-	c.total += x
-	c.subtotal += x
-	c.totals.add(x)
-}
-
-func (c *cellFindings) noteKey(key any, line int) {
-	if c.seen == nil {
-		c.seen = map[any]int{}
+func newCellParser(body *tableBody, dates *calendar, seen spellings) *cellParser {
+	p := &cellParser{header: body.header, body: body, calendar: dates, spellings: seen}
+	if p.header.source.facts().hasPoint {
+		for _, c := range p.header.columns {
+			c.proven = quantity.DecimalPoint
+		}
+		p.surveyed = true
 	}
-	c.seen[key] = line
+	return p
 }
 
-// in returns the column's cell, which is empty if the row has none.
-func (c *column) in(row []cell) cell {
-	if c.at < 0 || c.at >= len(row) || (c.applies != nil && !c.applies(row)) {
-		return cell{}
+// copyFor returns a parser for a copy of the body. It has seen no spellings, knows the decimal
+// marks that p knows, and shares the calendar, which it only reads.
+func (p *cellParser) copyFor(body *tableBody) *cellParser {
+	own := *p
+	own.header, own.body = body.header, body
+	if p.spellings != nil {
+		own.spellings = spellings{}
 	}
-	return row[c.at]
+	return &own
 }
 
-// looksValid reports whether text looks like a value of the column, in range or not.
-func (c *column) looksValid(text string) bool {
-	if c.numeric() {
-		n := cellNumeral(text)
-		return n.Body != "" && len(strings.Fields(n.Rest)) <= 1
-	}
-	_, fault := c.parse(text, true)
-	return text != "" && fault == nil
-}
-
-// cellNumeral is like quantity.NewNumeral, but also accepts the accounting forms of negative numbers, (5)
-// and 5-, and the '5 of a number that a spreadsheet stores as text.
+// cellNumeral is like quantity.NewNumeral, but also accepts the accounting forms of negative
+// numbers, (5) and 5-, and the '5 of a number that a spreadsheet stores as text.
 func cellNumeral(text string) quantity.Numeral {
 	inner, bracket := strings.CutPrefix(strings.TrimPrefix(text, "'"), "(")
 	n := quantity.NewNumeral(inner)
@@ -131,12 +64,12 @@ func cellNumeral(text string) quantity.Numeral {
 
 // cachedValue is value with a cache for columns whose unit is converted. Exact conversion is slow,
 // and many such columns, like speed limits, have few different values.
-func (t *tableReader) cachedValue(c *column, text string) (reflect.Value, *fault) {
+func (p *cellParser) cachedValue(c *column, text string) (reflect.Value, *fault) {
 	const maxCached = 32
 	if v, known := c.converted[text]; known {
 		return v, nil
 	}
-	v, fault := t.value(c, text)
+	v, fault := p.value(c, text)
 	if fault == nil && c.converts() && len(c.converted) < maxCached {
 		if c.converted == nil {
 			c.converted = map[string]reflect.Value{}
@@ -147,7 +80,7 @@ func (t *tableReader) cachedValue(c *column, text string) (reflect.Value, *fault
 }
 
 // value parses one cell. It returns an invalid reflect.Value if the field keeps its zero value.
-func (t *tableReader) value(c *column, text string) (v reflect.Value, _ *fault) {
+func (p *cellParser) value(c *column, text string) (v reflect.Value, _ *fault) {
 	if !utf8.ValidString(text) {
 		return v, faultf("save the table as UTF-8", "%s is not valid UTF-8", quote(text))
 	}
@@ -158,13 +91,13 @@ func (t *tableReader) value(c *column, text string) (v reflect.Value, _ *fault) 
 	case given && c.time == timeStamp && c.unit == "" && roundedUnixTime.MatchString(text):
 		return v, faultf("export the times with all their digits", "%s looks like a Unix time that has been rounded", quote(text))
 	case given && c.dated:
-		return t.date(c, text)
+		return p.date(c, text)
 	case given && c.numeric() && c.isLength(text):
-		return t.number(c, text)
+		return p.number(c, text)
 	case given && c.numeric():
-		return t.number(c, t.calendar.elapsed(c.field, text))
+		return p.number(c, p.calendar.elapsed(c.field, text))
 	case given:
-		return c.parse(t.spellings.first(text), true)
+		return c.parse(p.spellings.first(text), true)
 	case c.parsedDefault.IsValid():
 		return c.parsedDefault, nil
 	case c.hasDefault && c.defaultText != "":
@@ -218,13 +151,13 @@ func (s spellings) first(text string) string {
 	return s[key]
 }
 
-func (t *tableReader) number(c *column, text string) (reflect.Value, *fault) {
-	if t.countsDurations(c) {
-		text = t.counted(c, text)
+func (p *cellParser) number(c *column, text string) (reflect.Value, *fault) {
+	if c.countsDurations() {
+		text = p.header.counted(c, text)
 	}
 	// Fast path for the typical cell of a large table, which the rest would leave as it is.
 	decimals, ok := quantity.PlainDecimals(strings.TrimPrefix(text, "-"))
-	if ok && !c.converts() && (decimals != 3 || t.isTyped(c) || (t.surveyed && c.proven == quantity.DecimalPoint)) {
+	if ok && !c.converts() && (decimals != 3 || c.stored.isTyped || (p.surveyed && c.proven == quantity.DecimalPoint)) {
 		return c.parse(text, true)
 	}
 	if c.isBearing {
@@ -235,35 +168,19 @@ func (t *tableReader) number(c *column, text string) (reflect.Value, *fault) {
 	n := cellNumeral(text)
 	var mark quantity.Marks
 	if n.ValidMarks() == quantity.EitherMark {
-		mark = t.decimalMark(c, n)
+		mark = p.decimalMark(c, n)
 	}
 	return c.number(n, mark)
 }
 
-// converts reports whether the header gives another unit than the model's.
-func (c *column) converts() bool { return c.unit != "" && c.unit != c.measure.Name }
-
-func (c *column) number(n quantity.Numeral, mark quantity.Marks) (reflect.Value, *fault) {
-	text, fault := n.Plain(mark)
-	if fault != nil {
-		return reflect.Value{}, fault
-	}
-	if _, rest := quantity.CutNumber(text); rest == "" && c.converts() {
-		text += " " + c.unit
-	} else if c.clockUnit != "" && quantity.IsShortClock(text) {
-		text += " " + c.clockUnit
-	}
-	return c.parse(text, true)
-}
-
 // decimalMark returns the decimal mark for an ambiguous number such as 1.234 or 1,234. It returns
 // EitherMark if the table does not settle the question.
-func (t *tableReader) decimalMark(c *column, n quantity.Numeral) quantity.Marks {
-	if t.isTyped(c) {
+func (p *cellParser) decimalMark(c *column, n quantity.Numeral) quantity.Marks {
+	if c.stored.isTyped {
 		return quantity.DecimalPoint
 	}
-	table := t.surveyMarks()
-	decimal, commas := n.AsDecimal(), t.scanner.Separator == ','
+	table := p.surveyMarks()
+	decimal, commas := n.AsDecimal(), p.body.separator() == ','
 	thousands := quantity.EitherMark &^ decimal
 	switch {
 	case c.proven != 0:
@@ -288,33 +205,33 @@ func (t *tableReader) decimalMark(c *column, n quantity.Numeral) quantity.Marks 
 
 // surveyMarks finds, once, which decimal marks the numbers of each column prove, and returns them
 // all.
-func (t *tableReader) surveyMarks() quantity.Marks {
-	if !t.surveyed {
-		t.addMarks(t.marksIn(t.rows))
-		t.surveyed = true
+func (p *cellParser) surveyMarks() quantity.Marks {
+	if !p.surveyed {
+		p.addMarks(p.marksIn(p.body.rows))
+		p.surveyed = true
 	}
-	return t.proven
+	return p.proven
 }
 
-// columnMarks holds the decimal marks that some rows prove, in the order of tableReader.columns.
+// columnMarks holds the decimal marks that some rows prove, in the order of tableHeader.columns.
 type columnMarks []quantity.Marks
 
-func (t *tableReader) addMarks(proven columnMarks) {
-	for i, c := range t.columns {
+func (p *cellParser) addMarks(proven columnMarks) {
+	for i, c := range p.header.columns {
 		c.proven |= proven[i]
-		t.proven |= proven[i]
+		p.proven |= proven[i]
 	}
 }
 
-func (t *tableReader) marksIn(rows iter.Seq[[]cell]) columnMarks {
-	proven := make(columnMarks, len(t.columns))
+func (p *cellParser) marksIn(rows iter.Seq[[]cell]) columnMarks {
+	proven := make(columnMarks, len(p.header.columns))
 	// Spreadsheets separate with semicolons where the comma is the decimal mark.
 	usual := quantity.DecimalPoint
-	if t.scanner.Separator == ';' {
+	if p.body.separator() == ';' {
 		usual = quantity.DecimalComma
 	}
 	for row := range rows {
-		for i, c := range t.columns {
+		for i, c := range p.header.columns {
 			if text := c.in(row).Text; !c.numeric() || quantity.Digits(text) == len(text) {
 				continue
 			}
@@ -329,17 +246,58 @@ func (t *tableReader) marksIn(rows iter.Seq[[]cell]) columnMarks {
 	return proven
 }
 
-// unique returns a fault if an earlier row has the same value in a key column.
-func (t *tableReader) unique(c *column, v reflect.Value, at cell, line int) *fault {
-	if !c.key || !v.IsValid() || (c.suspects != nil && !c.suspects[keyHash(v)]) {
-		return nil
+// parseDate reads a date or, in a column of time stamps, any time stamp.
+func (p *cellParser) parseDate(c *column, text string) (time.Time, bool) {
+	dates := p.calendar
+	if c.utc {
+		dates = &calendar{}
 	}
-	key := v.Interface()
-	if first, is := c.seen[key]; is && t.parts != nil {
-		return faultf("keep one", "duplicate %s: %s", quote(at.Text), t.rowsInParts(first, line))
-	} else if is {
-		return faultf("keep one", "duplicate %s: %ss %d and %d", quote(at.Text), t.scanner.LineWord(), first, line)
+	if date, ok := dates.parseDate(c.order.YearFirst(text)); ok || c.time != timeStamp {
+		// Programs write the first or the last of all years where they have no date.
+		return date, ok && !(p.header.purpose == ofRecording && (date.Year() <= 1 || date.Year() == 9999))
 	}
-	c.noteKey(key, line)
-	return nil
+	return dates.parseStamp(text, c.unit)
+}
+
+// date reads a cell of a column of dates.
+func (p *cellParser) date(c *column, text string) (reflect.Value, *fault) {
+	date, ok := p.parseDate(c, text)
+	if !ok && c.order != "" {
+		return reflect.Value{}, faultf(fmt.Sprintf("the dates of this column have the %s", c.order), "%s is not a date", quote(text))
+	}
+	if !ok {
+		return reflect.Value{}, faultf(quantity.DateHelp, "%s is not a date", quote(text))
+	}
+	if doubt := p.calendar.dateDoubt(c.order.YearFirst(text)); doubt != nil && !c.utc {
+		return reflect.Value{}, doubt
+	}
+	if c.time == timeStamp && c.kind == durationField {
+		return reflect.ValueOf(sim.Duration(date.Sub(p.calendar.start))), nil
+	}
+	d, fault := p.calendar.since(date, text)
+	if fault != nil {
+		return reflect.Value{}, fault
+	}
+	if c.kind == durationField && c.measure.Name == "s" && !c.isNearLimit(d) {
+		return reflect.ValueOf(d), nil // parse would take longer than the rest of the row.
+	}
+	return c.parse(d.String(), true)
+}
+
+// isNearLimit reports whether a duration is out of range, or so near that rounding may decide.
+func (f *field) isNearLimit(d sim.Duration) bool {
+	return f.excludes(d.Seconds()-1) || f.excludes(d.Seconds()+1)
+}
+
+// magnitude returns a number as a float, and 0 for anything else.
+func magnitude(v reflect.Value) float64 {
+	switch {
+	case v.CanFloat():
+		return v.Float()
+	case v.CanInt():
+		return float64(v.Int())
+	case v.CanUint():
+		return float64(v.Uint())
+	}
+	return 0
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/simnode/simnode/internal/formats/csvtext"
 	"github.com/simnode/simnode/internal/reading/quantity"
 )
 
@@ -34,11 +33,10 @@ type orderEvidence struct {
 }
 
 // findDateOrder sets the order of a column's dates, unless it has one: that of the mapping, or else
-// the only one that fits all cells. If there is none, it refuses the table, skips its rows and
-// returns false.
-func (t *tableReader) findDateOrder(c *column) bool {
+// the only one that fits all cells. If there is none, it refuses the table and returns false.
+func (t *tableTimes) findDateOrder(c *column) bool {
 	if c.order == "" {
-		c.order = t.mapping.dateOrder()
+		c.order = t.header.mapping.dateOrder()
 	}
 	if c.order != "" {
 		return true
@@ -46,9 +44,9 @@ func (t *tableReader) findDateOrder(c *column) bool {
 	e := t.surveyOrder(c)
 	switch {
 	case e.dayFirst.Text != "" && e.monthFirst.Text != "":
-		t.problem(e.monthFirst.Line, e.monthFirst.Column, c.name, faultf("write all dates in one order",
+		t.log.problem(e.monthFirst.Line, e.monthFirst.Column, c.name, faultf("write all dates in one order",
 			"%s has the month first, but %s in %s %d has the day first",
-			quote(e.monthFirst.Text), quote(e.dayFirst.Text), t.scanner.LineWord(), e.dayFirst.Line))
+			quote(e.monthFirst.Text), quote(e.dayFirst.Text), t.body.lineWord(), e.dayFirst.Line))
 	case e.shortYear.Text != "":
 		t.askForDateOrder(c, e, e.shortYear, "has a year of two digits, so the order of its parts is unknown")
 	case e.monthFirst.Text != "":
@@ -62,15 +60,14 @@ func (t *tableReader) findDateOrder(c *column) bool {
 	default:
 		return true
 	}
-	t.scanner = csvtext.Scanner{} // Every row would repeat the problem.
 	return false
 }
 
-func (t *tableReader) surveyOrder(c *column) (e orderEvidence) {
+func (t *tableTimes) surveyOrder(c *column) (e orderEvidence) {
 	// Only a recording can begin with damaged rows, and a large one is not scanned for nothing.
 	const maxLeadingOthers = 100
 	lead := 0
-	for row := range t.rows {
+	for row := range t.body.rows {
 		at := c.in(row)
 		at.Text = strings.TrimSpace(at.Text)
 		if c.isMissing(at.Text) {
@@ -121,17 +118,18 @@ func (e *orderEvidence) add(at cell) bool {
 	return true
 }
 
-// askForDateOrder refuses a cell, and prints the table's mapping with the key that declares the order.
-func (t *tableReader) askForDateOrder(c *column, e orderEvidence, at cell, doubt string) {
+// askForDateOrder refuses a cell, and prints the table's mapping with the key that declares the
+// order.
+func (t *tableTimes) askForDateOrder(c *column, e orderEvidence, at cell, doubt string) {
 	order, other := quantity.DayFirst, quantity.MonthFirst
 	if e.monthFirst.Text != "" {
 		order, other = other, order
 	}
 	help := quantity.DateHelp
-	if t.mapping.key != "" {
-		entry := t.mapping.copyOfEntry()
+	if t.header.mapping.key != "" {
+		entry := t.header.mapping.copyOfEntry()
 		putText(entry, string(order), datesKey)
-		help = fmt.Sprintf("declare %q or %q by putting a line like this %s", order, other, t.mapping.pasteable(entry))
+		help = fmt.Sprintf("declare %q or %q by putting a line like this %s", order, other, t.header.mapping.pasteable(entry))
 	}
-	t.problem(at.Line, at.Column, c.name, faultf(help, "%s %s", quote(at.Text), doubt))
+	t.log.problem(at.Line, at.Column, c.name, faultf(help, "%s %s", quote(at.Text), doubt))
 }

@@ -5,14 +5,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 )
 
-// This file reads points in time whose days are in one column and whose times of day are in another.
-// It refuses a table that seems to have such a pair, if the two cannot be joined.
+// This file reads points in time whose days are in one column and whose times of day are in
+// another. It refuses a table that seems to have such a pair, if the two cannot be joined.
 
 // anyDate matches a date in any order of its parts, and without a time of day other than midnight.
 var anyDate = regexp.MustCompile(`^(\d{4}[-/.]\d\d?[-/.]\d\d?|\d\d?[-/. ]+(\d\d?|\pL{3,})[-/. ]+(\d\d|\d{4})|\pL{3,}\.? \d\d?,? \d{4})([T ]00:00(:00)?)?$`)
@@ -51,9 +50,9 @@ func (j *joinedTimes) apply(row []cell) {
 }
 
 // joinTimes joins the table's only column of points in time with its other half, if it has one.
-func (t *tableReader) joinTimes() {
+func (t *tableTimes) joinTimes() {
 	isOther := func(c *column) bool { return c.at < 0 || !c.isPointInTime() }
-	points := slices.DeleteFunc(slices.Clone(t.columns), isOther)
+	points := slices.DeleteFunc(slices.Clone(t.header.columns), isOther)
 	if len(points) != 1 {
 		return // The day of a start need not be that of its end.
 	}
@@ -65,24 +64,24 @@ func (t *tableReader) joinTimes() {
 	j := pairs[0]
 	headings := renamed(t.header.cells, t.header.renamings)
 	isUTC := utcHeading.MatchString(fold(headings[j.day].Text)) || utcHeading.MatchString(fold(headings[j.clock].Text))
-	if t.joined.failure = t.tryJoin(c, j, isUTC); t.joined.failure == nil {
-		t.joined = j
-		t.uses(feature.JoinedTimes)
+	if t.header.joined.failure = t.tryJoin(c, j, isUTC); t.header.joined.failure == nil {
+		t.header.joined = j
 		c.utc = c.utc || isUTC
 	}
 }
 
-// halvesOf returns a pair for each unread column whose heading and cells make it the other half of c.
-func (t *tableReader) halvesOf(c *column) (pairs []joinedTimes) {
+// halvesOf returns a pair for each unread column whose heading and cells make it the other half of
+// c.
+func (t *tableTimes) halvesOf(c *column) (pairs []joinedTimes) {
 	for i, h := range renamed(t.header.cells, t.header.renamings) {
-		if t.columnAt(i) != nil || !namesHalfOf(h.Text, t.header.cells[c.at].Text) {
+		if t.header.columnAt(i) != nil || !namesHalfOf(h.Text, t.header.cells[c.at].Text) {
 			continue
 		}
 		other := &column{field: c.field, at: i}
 		switch {
-		case isTimeOfDay(t.firstText(c)) && anyDate.MatchString(t.firstText(other)) && t.namesOtherDays(other):
+		case isTimeOfDay(t.body.firstText(c)) && anyDate.MatchString(t.body.firstText(other)) && t.namesOtherDays(other):
 			pairs = append(pairs, joinedTimes{isSet: true, day: i, clock: c.at, to: c.at})
-		case isTimeOfDay(t.firstText(other)) && t.hasOnlyDays(c):
+		case isTimeOfDay(t.body.firstText(other)) && t.body.hasOnlyDays(c):
 			pairs = append(pairs, joinedTimes{isSet: true, day: c.at, clock: i, to: c.at})
 		}
 	}
@@ -110,31 +109,31 @@ func isTimeOfDay(text string) bool {
 
 // tryJoin returns the first fault that the joined cells of column c would have, or nil. A run that
 // an earlier release has stored must open even then, so the fault cannot be left to the reading.
-func (t *tableReader) tryJoin(c *column, j joinedTimes, isUTC bool) *fault {
-	trial := t.newDraft(block{start: t.body})
-	trial.problemCount = 0
-	trial.calendar = new(*t.calendar)
-	trial.joined = j
-	times := trial.columnAt(c.at)
+func (t *tableTimes) tryJoin(c *column, j joinedTimes, isUTC bool) *fault {
+	trial := tableTimes{header: t.header.withoutFindings(), log: t.log.aside()}
+	trial.header.joined = j
+	trial.body = t.body.under(trial.header)
+	trial.cells = t.cells.copyFor(trial.body)
+	trial.cells.calendar = new(*t.cells.calendar)
+	times := trial.header.columnAt(c.at)
 	times.utc = times.utc || isUTC
-	trial.findDates()
-	if trial.problemCount > 0 {
-		first := trial.problems.list[0]
+	if !trial.findDates() {
+		first := trial.log.problems.list[0]
 		return faultf(first.Help, "%s", first.Text)
 	}
-	if t.recorded && times.dated {
+	if t.header.purpose == ofRecording && times.dated {
 		return nil // A recording leaves out the rows that cannot be read.
 	}
 	times.dated = true
-	for row := range t.rows {
+	for row := range t.body.rows {
 		isGiven := c.in(row).Text != "" || !c.optional
 		j.apply(row)
 		f := faultf("give each row a date and a time of day", "one of the two is missing")
 		if text := times.in(row).Text; text != "" {
-			_, f = trial.value(times, text)
+			_, f = trial.cells.value(times, text)
 		}
 		if f != nil && isGiven {
-			return faultf(f.Help, "in %s %d, %s", t.scanner.LineWord(), row[0].Line, f.Text)
+			return faultf(f.Help, "in %s %d, %s", t.body.lineWord(), row[0].Line, f.Text)
 		}
 	}
 	return nil
@@ -142,7 +141,7 @@ func (t *tableReader) tryJoin(c *column, j joinedTimes, isUTC bool) *fault {
 
 // refuseSplitTimes refuses the first unused column that seems to hold the other half of a column of
 // points in time. It returns the remaining unused columns.
-func (t *tableReader) refuseSplitTimes(unused []int) []int {
+func (t *tableTimes) refuseSplitTimes(unused []int) []int {
 	if k := slices.IndexFunc(unused, t.refuseSplitTime); k >= 0 {
 		return slices.Delete(unused, k, k+1)
 	}
@@ -150,8 +149,8 @@ func (t *tableReader) refuseSplitTimes(unused []int) []int {
 }
 
 // refuseSplitTime refuses cell i of the header, and returns true, if its column is such a half.
-func (t *tableReader) refuseSplitTime(i int) bool {
-	for _, c := range t.columns {
+func (t *tableTimes) refuseSplitTime(i int) bool {
+	for _, c := range t.header.columns {
 		if c.at < 0 || !c.isPointInTime() {
 			continue
 		}
@@ -162,11 +161,11 @@ func (t *tableReader) refuseSplitTime(i int) bool {
 		f := faultf(`put the dates under the heading "date" and times such as 08:05 under "time", `+
 			`or join both as in "2026-03-02 08:05"; `+t.header.notesHelp(i),
 			"the column %s is not used, and %s %s", quote(t.header.cells[i].Text), quote(t.header.cells[c.at].Text), outcome)
-		if failure := t.joined.failure; failure != nil {
+		if failure := t.header.joined.failure; failure != nil {
 			f = faultf(failure.Help, "the columns %s and %s cannot be joined: %s",
 				quote(t.header.cells[i].Text), quote(t.header.cells[c.at].Text), failure.Text)
 		}
-		t.warn(warning.Refused, t.header.cells[i], c.name, f)
+		t.log.warn(warning.Refused, t.header.cells[i], c.name, f)
 		return true
 	}
 	return false
@@ -174,13 +173,13 @@ func (t *tableReader) refuseSplitTime(i int) bool {
 
 // outcomeWithout is for a column other that is not read. If other holds the missing days or times
 // of day of the column times, it says how those times are then misread. Otherwise it returns "".
-func (t *tableReader) outcomeWithout(other, times *column) string {
+func (t *tableTimes) outcomeWithout(other, times *column) string {
 	heading := t.header.cells[other.at].Text
-	first := t.firstText(other)
+	first := t.body.firstText(other)
 	_, _, isClock := quantity.ReadClock(first)
 	hasClocks := isClock || fold(heading) == "hour"
 	switch {
-	case times.dated && hasClocks && t.hasOnlyDays(times):
+	case times.dated && hasClocks && t.body.hasOnlyDays(times):
 		return "has only dates, so each row is taken to be at midnight"
 	case !times.dated && (anyDate.MatchString(first) || hasWord(heading, "date", "day", "weekday")) &&
 		t.isWithinOneDay(times) && t.namesOtherDays(other):
@@ -189,28 +188,9 @@ func (t *tableReader) outcomeWithout(other, times *column) string {
 	return ""
 }
 
-// firstText returns the first cell of a column that is not empty, or "".
-func (t *tableReader) firstText(c *column) string {
-	for row := range t.rows {
-		if text := c.in(row).Text; text != "" {
-			return strings.Clone(text)
-		}
-	}
-	return ""
-}
-
-func (t *tableReader) hasOnlyDays(c *column) bool {
-	for row := range t.rows {
-		if text := c.in(row).Text; !c.isMissing(text) && !anyDate.MatchString(text) {
-			return false
-		}
-	}
-	return true
-}
-
-func (t *tableReader) isWithinOneDay(c *column) bool {
-	for row := range t.rows {
-		v, fault := t.value(c, c.in(row).Text)
+func (t *tableTimes) isWithinOneDay(c *column) bool {
+	for row := range t.body.rows {
+		v, fault := t.cells.value(c, c.in(row).Text)
 		if fault == nil && v.IsValid() && c.kind == durationField && sim.Duration(v.Int()) > sim.Day {
 			return false
 		}
@@ -218,15 +198,16 @@ func (t *tableReader) isWithinOneDay(c *column) bool {
 	return true
 }
 
-// namesOtherDays reports whether a column has several days, or one that does not begin with the run.
-func (t *tableReader) namesOtherDays(c *column) bool {
-	first := t.firstText(c)
-	date, ok := t.calendar.parseDate(first)
-	isStart := ok && date.Equal(t.calendar.start)
-	if t.calendar.given && anyDate.MatchString(first) && !isStart {
+// namesOtherDays reports whether a column has several days, or one that does not begin with the
+// run.
+func (t *tableTimes) namesOtherDays(c *column) bool {
+	first := t.body.firstText(c)
+	date, ok := t.cells.calendar.parseDate(first)
+	isStart := ok && date.Equal(t.cells.calendar.start)
+	if t.cells.calendar.given && anyDate.MatchString(first) && !isStart {
 		return true
 	}
-	for row := range t.rows {
+	for row := range t.body.rows {
 		if text := c.in(row).Text; text != "" && text != first {
 			return true
 		}

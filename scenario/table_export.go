@@ -47,56 +47,56 @@ func declaredFor[T any](declared map[string]T, h cell) (value T) {
 }
 
 // findExportedColumn is findColumn for a table that may be an export.
-func (t *tableReader) findExportedColumn(f *field) *column {
-	found := t.header.exportedHeadings(f)
+func (b *headingBinder) findExportedColumn(f *field) *column {
+	found := b.header.exportedHeadings(f)
 	if len(found) == 0 {
-		c := t.findColumn(f)
-		if t.header.export != nil && c.at >= 0 {
-			t.applyExport(c, []int{c.at})
+		c := b.findColumn(f)
+		if b.header.export != nil && c.at >= 0 {
+			b.applyExport(c, []int{c.at})
 		}
 		return c
 	}
-	h := t.header.cells[found[0]]
+	h := b.header.cells[found[0]]
 	c := &column{field: f, at: found[0], utc: utcHeading.MatchString(fold(h.Text))}
 	_, unit := cutBrackets(h.Text)
 	if c.numeric() {
-		t.setUnit(c, h, unit)
+		b.setUnit(c, h, unit)
 	}
 	hasOtherUnit := func(i int) bool {
-		_, other := cutBrackets(t.header.cells[i].Text)
+		_, other := cutBrackets(b.header.cells[i].Text)
 		return other != unit
 	}
-	t.applyExport(c, slices.DeleteFunc(found, hasOtherUnit))
+	b.applyExport(c, slices.DeleteFunc(found, hasOtherUnit))
 	return c
 }
 
 // applyExport gives a column what the export declares about its headings, which are at found.
-func (t *tableReader) applyExport(c *column, found []int) {
-	e := t.header.export
+func (b *headingBinder) applyExport(c *column, found []int) {
+	e := b.header.export
 	c.exported = &exportedCells{ageAt: -1}
 	for _, i := range found {
-		source := exportedSource{at: i, unknown: declaredFor(e.unknown, t.header.cells[i])}
+		source := exportedSource{at: i, unknown: declaredFor(e.unknown, b.header.cells[i])}
 		if c.numeric() {
-			source.overflow = declaredFor(e.overflows, t.header.cells[i])
+			source.overflow = declaredFor(e.overflows, b.header.cells[i])
 		} else if _, isNumber := plainNumberIn(source.unknown); isNumber {
 			source.unknown = "" // A text variable gets the mark itself.
 		}
 		c.exported.sources = append(c.exported.sources, source)
 	}
-	if c.time == timeStamp && !t.header.isChosen(c.field) {
-		c.exported.ageAt = t.header.exportIndex(e.age)
+	if c.time == timeStamp && !b.header.isChosen(c.field) {
+		c.exported.ageAt = b.header.exportIndex(e.age)
 	}
 	if c.measure.Dimension == quantity.Duration {
-		c.order = cmp.Or(t.mapping.dateOrder(), e.dates)
+		c.order = cmp.Or(b.header.mapping.dateOrder(), e.dates)
 	}
 	// A variable of another dimension, such as a plain number of knots, gets the bare numbers.
 	if c.numeric() && c.unit == "" {
-		c.takeUnit(declaredFor(e.units, t.header.cells[c.at]))
+		c.takeUnit(declaredFor(e.units, b.header.cells[c.at]))
 	}
 }
 
 // exportedCell returns the cell of a row that holds a column's value, as the export means it.
-func (t *tableReader) exportedCell(c *column, row []cell) cell {
+func (c *column) exportedCell(row []cell) cell {
 	own := c.in(row)
 	for _, source := range c.exported.sources {
 		if source.at >= len(row) {
@@ -145,7 +145,7 @@ func plainNumberIn(text string) (_ float64, ok bool) {
 }
 
 // withoutAge returns the time at which a row's position was measured, given the row's time.
-func (t *tableReader) withoutAge(c *column, row []cell, time reflect.Value) reflect.Value {
+func (c *column) withoutAge(row []cell, time reflect.Value) reflect.Value {
 	if c.exported == nil || c.exported.ageAt < 0 || c.exported.ageAt >= len(row) {
 		return time
 	}

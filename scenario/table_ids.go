@@ -8,39 +8,44 @@ import (
 	"github.com/simnode/simnode/internal/base/warning"
 )
 
-// This file refuses a table in which two headings could both be the ID that groups its rows.
+// idReview refuses a table in which two headings could both be the ID that groups its rows.
+type idReview struct {
+	header *tableHeader
+	body   *tableBody
+	log    *tableLog
+}
 
 // refuseRivalIDs checks each column with the tag id_before whose heading neither the user nor a
 // known export has chosen.
-func (t *tableReader) refuseRivalIDs() {
-	for _, c := range t.columns {
+func (r *idReview) refuseRivalIDs() {
+	for _, c := range r.header.columns {
 		labels, isID := c.tag.Lookup("id_before")
-		if !isID || c.at < 0 || c.heading != "" || t.header.renamings[c.at].isSet() || t.header.isExported(c.at) {
+		if !isID || c.at < 0 || c.heading != "" || r.header.renamings[c.at].isSet() || r.header.isExported(c.at) {
 			continue
 		}
-		if rivals := t.rivalIDs(c, strings.Split(labels, ",")); rivals != nil {
-			t.refuseID(c, rivals)
+		if rivals := r.rivalIDs(c, strings.Split(labels, ",")); rivals != nil {
+			r.refuseID(c, rivals)
 		}
 	}
 }
 
 // rivalIDs returns the other headings that could be the ID, and would group the rows otherwise. A
 // label, such as a name, is a rival only of what looks like the number of the row.
-func (t *tableReader) rivalIDs(c *column, labels []string) (rivals []int) {
-	like, _ := c.namedBy(t.header.cells[c.at].Text)
-	numbersRows := like != unlike && !t.hasRepeats(c)
+func (r *idReview) rivalIDs(c *column, labels []string) (rivals []int) {
+	like, _ := c.namedBy(r.header.cells[c.at].Text)
+	numbersRows := like != unlike && !r.body.hasRepeats(c)
 	var unnamed []int
-	for i, h := range t.header.cells {
+	for i, h := range r.header.cells {
 		isHeading := func(name string) bool { return fold(name) == fold(h.Text) }
 		isListed := slices.ContainsFunc(c.also, isHeading)
 		other := &column{field: c.field, at: i}
 		switch {
-		case i == c.at || t.header.renamings[i].isSet() || h.Text == "" || strings.HasPrefix(h.Text, notesPrefix):
+		case i == c.at || r.header.renamings[i].isSet() || h.Text == "" || strings.HasPrefix(h.Text, notesPrefix):
 		case isListed && !slices.ContainsFunc(labels, isHeading):
-			if t.groupsOtherwise(c, other) {
+			if r.body.groupsOtherwise(c, other) {
 				rivals = append(rivals, i)
 			}
-		case !numbersRows || (!isListed && !t.isSpare(i)) || !t.hasRepeats(other):
+		case !numbersRows || (!isListed && !r.header.isSpare(i)) || !r.body.hasRepeats(other):
 		case isListed || slices.Contains(termsOf(h.Text), "id"):
 			rivals = append(rivals, i)
 		default:
@@ -53,49 +58,18 @@ func (t *tableReader) rivalIDs(c *column, labels []string) (rivals []int) {
 	return rivals
 }
 
-// hasRepeats reports whether two rows have the same value in a column.
-func (t *tableReader) hasRepeats(c *column) bool {
-	seen := map[string]bool{}
-	for row := range t.rows {
-		text := c.in(row).Text
-		if seen[text] {
-			return true
-		}
-		seen[strings.Clone(text)] = !meansNothing(text)
-	}
-	return false
-}
-
-// groupsOtherwise reports whether two rows agree in one of two columns, but not in the other.
-func (t *tableReader) groupsOtherwise(a, b *column) bool {
-	ofA := map[string]string{}
-	ofB := map[string]string{}
-	for row := range t.rows {
-		x, y := a.in(row).Text, b.in(row).Text
-		switch {
-		case meansNothing(x) || meansNothing(y):
-		case ofA[x] == "" && ofB[y] == "":
-			ofA[strings.Clone(x)] = strings.Clone(y)
-			ofB[strings.Clone(y)] = strings.Clone(x)
-		case ofA[x] != y:
-			return true
-		}
-	}
-	return false
-}
-
-func (t *tableReader) refuseID(c *column, rivals []int) {
-	names := []string{quote(t.header.cells[c.at].Text)}
+func (r *idReview) refuseID(c *column, rivals []int) {
+	names := []string{quote(r.header.cells[c.at].Text)}
 	for _, i := range rivals[:min(len(rivals), maxNamedColumns)] {
-		names = append(names, quote(t.header.cells[i].Text))
+		names = append(names, quote(r.header.cells[i].Text))
 	}
 	heading := blankHeading(c.name)
 	if len(rivals) == 1 {
-		heading = singleSpaced(t.header.cells[rivals[0]].Text)
+		heading = singleSpaced(r.header.cells[rivals[0]].Text)
 	}
-	entry := t.mapping.copyOfEntry()
+	entry := r.header.mapping.copyOfEntry()
 	putText(entry, c.name, headingsKey, heading)
-	help := fmt.Sprintf("choose one by putting a line like this %s", t.mapping.pasteable(entry))
-	t.warn(warning.Refused, t.header.cells[c.at], c.name,
+	help := fmt.Sprintf("choose one by putting a line like this %s", r.header.mapping.pasteable(entry))
+	r.log.warn(warning.Refused, r.header.cells[c.at], c.name,
 		faultf(help, "the headings %s could each be the ID, and group the rows differently", strings.Join(names, " and ")))
 }

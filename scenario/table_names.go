@@ -101,8 +101,8 @@ func bareUnit(s string) string {
 	return strings.TrimPrefix(strings.TrimPrefix(s, "in "), "in_")
 }
 
-// headingUnit is quantity.SpelledUnit for the heading of a column, which may also be in capitals or in
-// percent.
+// headingUnit is quantity.SpelledUnit for the heading of a column, which may also be in capitals or
+// in percent.
 func (f *field) headingUnit(s string) (quantity.Unit, bool) {
 	spelled, isSpelled := quantity.SpelledUnit(s)
 	if u, ok := f.measure.Unit(cmp.Or(spelled.Name, units.SymbolInHeading(s))); ok {

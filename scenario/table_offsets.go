@@ -65,8 +65,8 @@ type clockChange struct {
 	at            cell
 }
 
-// changes returns the changes of the clocks in their order. It returns none if the offsets differ in
-// another way, as in a table with dates from several places.
+// changes returns the changes of the clocks in their order. It returns none if the offsets differ
+// in another way, as in a table with dates from several places.
 func (w *offsetWatch) changes() (changes []clockChange) {
 	const (
 		leastApart  = 20 * 24 * time.Hour
@@ -104,21 +104,21 @@ func (w *offsetWatch) changes() (changes []clockChange) {
 
 // noteClockChange notes the first change of the clocks after the start, if those are the clocks
 // that the start was read from.
-func (t *tableReader) noteClockChange(c *column, w *offsetWatch) {
-	start := t.calendar.start
+func (t *tableTimes) noteClockChange(c *column, w *offsetWatch) {
+	start := t.cells.calendar.start
 	changes := w.changes()
 	i := slices.IndexFunc(changes, func(change clockChange) bool { return change.after.After(start) })
-	if i < 0 || (t.calendar.zoned && offsetOf(changes[i].before) != offsetOf(start)) {
+	if i < 0 || (t.cells.calendar.zoned && offsetOf(changes[i].before) != offsetOf(start)) {
 		return
 	}
 	change := changes[i]
-	t.warn(changeOfClocks, change.at, c.name, faultf(
+	t.log.warn(changeOfClocks, change.at, c.name, faultf(
 		`give start the name of its time zone, as in "start: `+start.Format("2006-01-02 15:04")+
 			` Europe/Berlin"; a zone such as Etc/UTC keeps one offset`,
 		"the offset of the dates changes from %s to %s on or before %s, as with summer time, "+
 			"but the scenario's times of day keep the offset of start",
 		change.before.Format("-07:00"), change.after.Format("-07:00"), change.after.Format(time.DateOnly)))
-	t.problems.warnings[len(t.problems.warnings)-1].From = sim.Time(change.after.Sub(start))
+	t.log.lastWarning().From = sim.Time(change.after.Sub(start))
 }
 
 // reviewClockChanges refuses the changes of the clocks that matter to a program, and forgets the

@@ -88,18 +88,6 @@ func (b *binder) withColumnsToRead(table *field) *field {
 	return &older
 }
 
-// named returns the same positions in a file of another name.
-func (t *tableFile) named(path string) *tableFile {
-	file := new(*t)
-	file.path = path
-	file.headings = map[string]place{}
-	for name, at := range t.headings {
-		at.File = path
-		file.headings[name] = at
-	}
-	return file
-}
-
 // requestTable opens the file that n names. It returns nil after a problem.
 func (b *binder) requestTable(f *field, path string, n *node) *tableRequest {
 	r := &tableRequest{field: f, path: path, calendar: b.calendar, team: b.options.Team}
@@ -136,7 +124,7 @@ func (b *binder) requestTable(f *field, path string, n *node) *tableRequest {
 func (r *tableRequest) newReader() *tableReader {
 	input := memoryFile{bytes.NewReader(r.data)}
 	t := newTableReader(r.field, r.path, r.shown, input, &problemList{})
-	t.ofParam = true
+	t.purpose = ofParam
 	t.calendar = new(r.calendar)
 	t.spellings = maps.Clone(r.spellings)
 	t.team = r.team
@@ -146,7 +134,7 @@ func (r *tableRequest) newReader() *tableReader {
 }
 
 func (t *tableReader) result(value reflect.Value) *paramTable {
-	return &paramTable{value, *t.problems, t.tableFile(), *t.calendar, t.spellings}
+	return &paramTable{value, *t.log.problems, t.tableFile(), *t.calendar, t.spellings}
 }
 
 func (r *tableRequest) parse() *paramTable {
@@ -182,8 +170,8 @@ func (t *tableReader) beginQuickly(content *io.SectionReader) bool {
 	if !t.field.streamed && !parquettext.IsParquet(content) {
 		return t.begin()
 	}
-	return t.openStream(content) == nil &&
-		t.readHeader(csvtext.Scanner{More: t.stream.from(0), ByRow: t.scanner.ByRow})
+	text, err := t.openStream(content)
+	return err == nil && t.readHeader(text, csvtext.Scanner{More: text.stream.from(0), ByRow: text.source.facts().byRow})
 }
 
 // parseByRules reads any table, and finds all of its problems.
@@ -194,10 +182,10 @@ func (r *tableRequest) parseByRules() *paramTable {
 	}
 	rows := newStreamBuilder(t)
 	if failure := t.check(r.content, rows); failure != nil {
-		*t.problems = problemList{} // Whatever else was found may come from text that is cut short.
-		t.problems.add(t.place(t.textPosition()), t.path, failure)
+		*t.log.problems = problemList{} // Whatever else was found may come from text that is cut short.
+		t.log.problems.add(t.log.place(failure.Line, failure.Column), t.log.path, failure.Flaw)
 	}
-	if t.problems.count > 0 {
+	if t.log.problems.count > 0 {
 		rows.table.spool.discard()
 		return t.result(reflect.Zero(r.field.typ))
 	}

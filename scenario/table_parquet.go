@@ -10,65 +10,98 @@ import (
 	"strings"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/formats/csvtext"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/scenario/internal/parquettext"
 )
 
-// parquetFindings is what remains of interest once a Parquet table has been read.
-type parquetFindings struct {
-	parts parquettext.Parts
+// parquetSource is a Parquet file, or a directory of them.
+type parquetSource struct {
+	csvSource
+	// columns is in the order of the header.
+	columns []parquettext.Column
+	doubts  []parquettext.Doubt
 }
 
-// openParquet reads the metadata of a Parquet table whose text may have limit bytes.
-func (t *tableReader) openParquet(file *io.SectionReader, limit int64) (*parquettext.Table, *fault) {
-	t.scanner.ByRow = true
-	table, f := parquettext.Open(file, limit)
+func newParquetSource(name string, table *parquettext.Table) *parquetSource {
+	s := &parquetSource{columns: table.Columns, doubts: table.Doubts}
+	s.sourceFacts = sourceFacts{
+		name: name, tableParts: tableParts{table.Parts}, features: []string{feature.Parquet},
+		byRow: true, hasSchema: true,
+	}
+	return s
+}
+
+func decodeParquet(name string, file *io.SectionReader) (tableText, *csvtext.Error) {
+	table, f := parquettext.Open(file, maxTable)
 	if f != nil {
-		return nil, f
+		return tableText{}, &csvtext.Error{Flaw: f}
 	}
-	t.parquet = table.Columns
-	t.parts = table.Parts
-	t.doubts = table.Doubts
-	return table, nil
+	text, f := table.Text()
+	if f != nil {
+		return tableText{}, &csvtext.Error{Flaw: f}
+	}
+	return tableText{source: newParquetSource(name, table), whole: text}, nil
 }
 
-// placeIn returns the place of a cell in the table at path, which may have parts.
-func (p *parquetFindings) placeIn(path string, line, column int) place {
-	if name, row := p.parts.Locate(line); name != "" {
-		return place{File: path + "/" + name, Line: row, Column: column}
-	}
-	return place{File: path, Line: line, Column: column}
+func (s *parquetSource) starts(text csvtext.Scanner) []csvtext.Scanner {
+	text.Separator, text.ByRow = ',', true
+	return []csvtext.Scanner{text}
 }
 
-// rowsInParts names two rows of a table that has parts.
-func (p *parquetFindings) rowsInParts(first, second int) string {
-	name := func(line int) string {
-		part, row := p.parts.Locate(line)
-		return fmt.Sprintf("row %d of %s", row, part)
+func (s *parquetSource) stored(i int) storedColumn {
+	stored := s.csvSource.stored(i)
+	stored.isTyped = !s.columns[i].IsText
+	stored.tick = s.columns[i].Tick
+	stored.unreadable = s.columns[i].Unreadable
+	return stored
+}
+
+func (s *parquetSource) headerHint(*tableHeader) string { return "" }
+
+func (s *parquetSource) review(h *tableHeader, data *rowLines, log *tableLog) {
+	if data.count == 0 {
+		return
 	}
-	return name(first) + " and " + name(second)
+	for _, d := range s.doubts {
+		i := slices.IndexFunc(h.columns, func(c *column) bool { return c.at >= 0 && s.columns[c.at].Name == d.Column })
+		if d.Column == "" {
+			log.warn(d.Code, cell{}, "", &d.Flaw)
+		} else if i >= 0 {
+			log.warn(d.Code, cell{}, h.columns[i].name, &d.Flaw)
+		}
+	}
+	for _, c := range h.columns {
+		if !c.countsDurations() {
+			continue
+		}
+		if _, inHeading := h.countedUnit(c); !inHeading {
+			log.warn(warning.Refused, cell{}, c.name, faultf("convert them to numbers in the unit that is meant",
+				"the column has durations, but takes plain numbers, so they are counted in steps of %v", c.stored.tick))
+		}
+	}
 }
 
 // countsDurations reports whether a column takes plain numbers, but the file has durations in it.
-func (t *tableReader) countsDurations(c *column) bool {
-	return t.parquet != nil && c.at >= 0 && t.parquet[c.at].Tick != 0 &&
-		c.numeric() && c.measure.Dimension != quantity.Duration
+func (c *column) countsDurations() bool {
+	return c.stored.tick != 0 && c.numeric() && c.measure.Dimension != quantity.Duration
 }
 
 // countedUnit returns the unit in which such a column counts, in seconds: the one that ends its
 // heading, or else the file's.
-func (t *tableReader) countedUnit(c *column) (_ *big.Rat, inHeading bool) {
-	if list := words(t.header.cells[c.at].Text); len(list) > 0 {
+func (h *tableHeader) countedUnit(c *column) (_ *big.Rat, inHeading bool) {
+	if list := words(h.cells[c.at].Text); len(list) > 0 {
 		if u, ok := quantity.SpelledUnit(list[len(list)-1]); ok && u.Dimension == quantity.Duration {
 			return u.Ratio(), true
 		}
 	}
-	return big.NewRat(int64(t.parquet[c.at].Tick), int64(time.Second)), false
+	return big.NewRat(int64(c.stored.tick), int64(time.Second)), false
 }
 
 // counted rewrites a duration in such a column as a plain number.
-func (t *tableReader) counted(c *column, text string) string {
+func (h *tableHeader) counted(c *column, text string) string {
 	size, negative := strings.CutPrefix(text, "-")
 	d, f := quantity.ParseDuration(size)
 	if f != nil {
@@ -77,34 +110,13 @@ func (t *tableReader) counted(c *column, text string) string {
 	if negative {
 		d = -d
 	}
-	unit, _ := t.countedUnit(c)
+	unit, _ := h.countedUnit(c)
 	count := big.NewRat(int64(d), int64(time.Second))
 	if count.Quo(count, unit).IsInt() {
 		return count.Num().String()
 	}
 	x, _ := count.Float64()
 	return strconv.FormatFloat(x, 'f', -1, 64)
-}
-
-// warnOfParquet warns of what a Parquet file leaves in doubt about the columns that are used.
-func (t *tableReader) warnOfParquet() {
-	for _, d := range t.doubts {
-		i := slices.IndexFunc(t.columns, func(c *column) bool { return c.at >= 0 && t.parquet[c.at].Name == d.Column })
-		if d.Column == "" {
-			t.warn(d.Code, cell{}, "", &d.Flaw)
-		} else if i >= 0 {
-			t.warn(d.Code, cell{}, t.columns[i].name, &d.Flaw)
-		}
-	}
-	for _, c := range t.columns {
-		if !t.countsDurations(c) {
-			continue
-		}
-		if _, inHeading := t.countedUnit(c); !inHeading {
-			t.warn(warning.Refused, cell{}, c.name, faultf("convert them to numbers in the unit that is meant",
-				"the column has durations, but takes plain numbers, so they are counted in steps of %v", t.parquet[c.at].Tick))
-		}
-	}
 }
 
 // warnOfPart warns if n names one part of a Parquet table. content is at the start of the file.

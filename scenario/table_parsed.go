@@ -60,7 +60,8 @@ type parsedHead struct {
 	Warnings []placedWarning
 }
 
-// ParsedTablesIn returns the tables that Write has put into dir. Any other table is parsed as usual.
+// ParsedTablesIn returns the tables that Write has put into dir. Any other table is parsed as
+// usual.
 func ParsedTablesIn(dir string) *ParsedTables { return &ParsedTables{dir: dir} }
 
 // Write moves the collected tables to files in dir. The format of the files is not stable.
@@ -92,14 +93,14 @@ func (p *ParsedTables) read(r *tableReader, sum [32]byte) Table {
 		if err != nil {
 			return r.readTable()
 		}
-		r.problems.warnings = parsed.warnings
+		r.log.problems.warnings = parsed.warnings
 		return parsed.Table
 	}
 	hadStart := r.calendar.known
 	table := r.readTable()
 	setsStart := r.calendar.known != hadStart
-	if r.problems.count == 0 && !setsStart && table.Rows.Len() >= leastSharedRows {
-		p.collect(name, parsedTable{table, r.problems.warnings})
+	if r.log.problems.count == 0 && !setsStart && table.Rows.Len() >= leastSharedRows {
+		p.collect(name, parsedTable{table, r.log.problems.warnings})
 	}
 	return table
 }
@@ -115,54 +116,53 @@ func (p *ParsedTables) collect(name string, table parsedTable) {
 
 func (t *tableReader) readTable() Table {
 	t.listsMissing = true
-	rows, ok := t.tryQuickly()
-	if !ok {
-		rows = t.read()
+	if table, ok := t.tryQuickly(); ok {
+		return table
 	}
+	rows := t.read()
 	return Table{Rows: rows, file: t.tableFile()}
 }
 
-// tryQuickly has the effect of read, or else has no effect and returns false.
-func (t *tableReader) tryQuickly() (rows reflect.Value, ok bool) {
+// tryQuickly is readTable by a quickReader. If that gives up, it has no effect and returns false.
+func (t *tableReader) tryQuickly() (_ Table, ok bool) {
 	file, isInMemory := t.input.(memoryFile)
-	if !isInMemory || t.recorded {
-		return rows, false
+	if !isInMemory || t.purpose == ofRecording {
+		return Table{}, false
 	}
 	content := io.NewSectionReader(file, 0, file.Size())
 	// A quickReader would unpack all columns of a shared Parquet file again.
-	if workbook.Is(t.file, content) || (t.shared != nil && parquettext.IsParquet(content)) {
-		return rows, false
+	if workbook.Is(t.log.file(), content) || (t.shared != nil && parquettext.IsParquet(content)) {
+		return Table{}, false
 	}
-	trial := *t
+	trial := *t // It has no stages yet.
 	trial.input = memoryFile{new(*file.Reader)}
-	trial.problems = &problemList{}
+	trial.log = t.log.aside()
 	trial.calendar = new(*t.calendar)
 	trial.spellings = maps.Clone(t.spellings)
 	if !trial.beginQuickly(content) || !trial.canReadQuickly() || trial.gainsFromBlocks() {
-		return rows, false
+		return Table{}, false
 	}
-	if rows, ok = trial.quickRows(); !ok {
-		return rows, false
+	rows, ok := trial.quickRows()
+	if !ok {
+		return Table{}, false
 	}
-	*t.problems = *trial.problems
+	*t.log.problems = *trial.log.problems
 	*t.calendar = *trial.calendar
-	trial.problems = t.problems
-	trial.calendar = t.calendar
-	*t = trial
-	return rows, true
+	maps.Copy(t.spellings, trial.spellings)
+	return Table{Rows: rows, file: trial.tableFile()}, true
 }
 
 // gainsFromBlocks reports whether a column needs the slow rules in each row, and a team can share
 // that work.
 func (t *tableReader) gainsFromBlocks() bool {
 	needsRules := func(c *column) bool { return c.at >= 0 && !c.isPlain() }
-	return t.team.Size() > 1 && t.split == nil && slices.ContainsFunc(t.columns, needsRules)
+	return t.team.Size() > 1 && t.body.split == nil && slices.ContainsFunc(t.header.columns, needsRules)
 }
 
 // parsedName returns a file name derived from everything that affects the result of reading the
 // table.
 func (t *tableReader) parsedName(sum [32]byte) string {
-	key := fmt.Appendln(sum[:], t.file, t.path, t.recorded, t.calendar.key())
+	key := fmt.Appendln(sum[:], t.log.file(), t.log.path, t.purpose, t.calendar.key())
 	key = append(key, t.mapping.text()...)
 	for f := range t.field.typ.Elem().Fields() {
 		key = fmt.Appendln(key, f.Name, f.Type, f.Tag)

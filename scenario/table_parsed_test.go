@@ -16,9 +16,9 @@ func TestParsedTablesEqualThoseReadAnew(t *testing.T) {
 	}
 	read := func(p *ParsedTables, text string, hash byte) string {
 		r := depotReader(t, text)
-		r.recorded = true
+		r.purpose = ofRecording
 		table := p.read(r, [32]byte{hash})
-		return fmt.Sprintf("%+v\n%+v\n%v", *r.problems, *table.file, table.Rows)
+		return fmt.Sprintf("%+v\n%+v\n%v", *r.log.problems, *table.file, table.Rows)
 	}
 	dir := t.TempDir()
 	parent := new(ParsedTables)

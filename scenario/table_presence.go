@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -117,32 +116,5 @@ func (c *column) notePresence(at cell, v reflect.Value) {
 		if c.zeroMeans != "" && c.numeric() && magnitude(v) == 0 {
 			c.zeros.note(at)
 		}
-	}
-}
-
-// warnOfPresence refuses the cells that notePresence has counted.
-func (t *tableReader) warnOfPresence(c *column) {
-	// A recording has gaps by nature, and Table.Missing tells its reader where they are.
-	if c.unknown.count > 0 && !t.recorded && !c.hasGaps {
-		t.warnOf(warning.Refused, c.unknown, c.name, faultf(
-			"fill in the value or, if the column's default is meant, leave the cell empty or "+t.emptyingHelp(c, c.unknown),
-			"%s is an unknown value, but is read like an empty cell", quote(c.unknown.first.Text)))
-	}
-	if c.zeros.count > 0 {
-		t.warnOf(warning.Refused, c.zeros, c.name, faultf(
-			"write a value above 0 or, if that is meant, leave the cell empty or "+t.emptyingHelp(c, c.zeros),
-			"%s is read like an empty cell, which means %s", quote(c.zeros.first.Text), c.zeroMeans))
-	}
-}
-
-// emptyingHelp says how a mapping makes cells like the first of some empty.
-func (t *tableReader) emptyingHelp(c *column, cells warnedCells) string {
-	return t.mapping.addHelp(valuesKey, fmt.Sprintf(`{%s: {%q: ""}}`, c.name, cells.first.Text))
-}
-
-// noteIfMissing remembers that the current row has no value in a column, for Table.Missing.
-func (t *tableReader) noteIfMissing(c *column, row []cell) {
-	if t.listsMissing && c.at >= 0 && c.presenceOf(c.in(row).Text) != sim.CellGiven {
-		c.missing = append(c.missing, t.lines.count)
 	}
 }

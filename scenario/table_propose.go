@@ -14,21 +14,30 @@ import (
 // values is probably not a column of choices at all.
 const maxProposedValues = 40
 
+// proposer writes the mapping with which a table could be read. A draft of the reader shares it,
+// but lists no problem and so proposes nothing.
+type proposer struct {
+	header *tableHeader
+	body   *tableBody
+	// proposed is set once a message has proposed a mapping.
+	proposed bool
+}
+
 // withProposal adds a mapping to the help of a fault, unless an earlier message has one or there is
-// nothing to propose. The mapping is the table's whole entry, on one line that can be pasted. It has
-// a blank for the heading of each missing column that is required or wanted.
-func (t *tableReader) withProposal(f *fault, wanted ...*column) *fault {
-	if t.proposed || t.mapping.key == "" {
+// nothing to propose. The mapping is the table's whole entry, on one line that can be pasted. It
+// has a blank for the heading of each missing column that is required or wanted.
+func (p *proposer) withProposal(f *fault, wanted ...*column) *fault {
+	if p.proposed || p.header.mapping.key == "" {
 		return f
 	}
-	t.proposed = true
+	p.proposed = true
 	helped := &fault{Text: f.Text, Help: strings.TrimPrefix(f.Help+"; ", "; ")}
-	if e := t.fittingEntry(); e != nil {
+	if e := p.fittingEntry(); e != nil {
 		helped.Help += fmt.Sprintf("the mapping of %s fits this table: rename it to %s, or repeat it under that name",
-			quote(e.Key), yamltree.Quote(t.mapping.key))
+			quote(e.Key), yamltree.Quote(p.header.mapping.key))
 		return helped
 	}
-	if proposal := t.proposal(wanted); proposal != "" {
+	if proposal := p.proposal(wanted); proposal != "" {
 		return helped.Advise(diagnosis.MapColumns.As(proposal))
 	}
 	return f
@@ -37,29 +46,29 @@ func (t *tableReader) withProposal(f *fault, wanted ...*column) *fault {
 // blankHeading stands in a proposal for the heading of a column, which the user has to fill in.
 func blankHeading(column string) string { return "<heading of " + column + ">" }
 
-func (t *tableReader) proposal(wanted []*column) string {
-	proposed := t.mapping.copyOfEntry()
+func (p *proposer) proposal(wanted []*column) string {
+	proposed := p.header.mapping.copyOfEntry()
 	before := proposed.Flow()
-	columns := slices.Clone(t.columns)
-	meant := t.meantColumns()
+	columns := slices.Clone(p.header.columns)
+	meant := p.header.meantColumns()
 	for i, c := range meant {
 		if c != nil {
-			putText(proposed, c.name, headingsKey, singleSpaced(t.header.cells[i].Text))
+			putText(proposed, c.name, headingsKey, singleSpaced(p.header.cells[i].Text))
 			columns = append(columns, &column{field: c.field, at: i})
 		}
 	}
 	var blanks, optional []string
-	for _, c := range t.missingColumns() {
+	for _, c := range p.header.missingColumns() {
 		switch {
 		case slices.Contains(meant, c):
-		case (c.isRequired() && !t.ofPoints) || slices.Contains(wanted, c):
+		case (c.isRequired() && p.header.purpose != ofPoints) || slices.Contains(wanted, c):
 			putText(proposed, c.name, headingsKey, blankHeading(c.name))
 			blanks = []string{"each " + blankHeading("...")}
 		case c.tag.Get("rare") != "yes":
 			optional = append(optional, c.name)
 		}
 	}
-	if t.proposeValues(proposed, columns) {
+	if p.proposeValues(proposed, columns) {
 		blanks = append(blanks, "each "+quote(toFillIn))
 	}
 	if proposed.Flow() == before {
@@ -69,25 +78,25 @@ func (t *tableReader) proposal(wanted []*column) string {
 	if blanks != nil {
 		help = "to read the table as it is, fill in " + strings.Join(blanks, " and ") + " of this mapping"
 	}
-	if optional != nil && slices.ContainsFunc(t.unusedColumns(), func(i int) bool { return meant[i] == nil }) {
+	if optional != nil && slices.ContainsFunc(p.header.unusedColumns(), func(i int) bool { return meant[i] == nil }) {
 		help += ", add any of the optional columns (" + strings.Join(wording.Abridge(optional, maxNamedColumns), ", ") + "),"
 	}
-	return help + " and put it " + t.mapping.pasteable(proposed)
+	return help + " and put it " + p.header.mapping.pasteable(proposed)
 }
 
 func singleSpaced(heading string) string { return strings.Join(strings.Fields(heading), " ") }
 
 // proposeValues adds the unknown values of some columns to a mapping, and reports whether the user
 // has to fill in any of them.
-func (t *tableReader) proposeValues(proposed *node, columns []*column) (hasBlank bool) {
-	for i, values := range t.unknownValues(columns) {
+func (p *proposer) proposeValues(proposed *node, columns []*column) (hasBlank bool) {
+	for i, values := range p.unknownValues(columns) {
 		for _, text := range values {
 			meant := ""
-			if t.choicesOf(columns[i].field) != nil {
-				meant = t.meantValue(columns[i].field, text)
+			if columns[i].choices() != nil {
+				meant = columns[i].meantValue(text)
 			}
 			hasBlank = hasBlank || meant == toFillIn
-			putText(proposed, meant, valuesKey, t.valuesKeyOf(columns[i]), text)
+			putText(proposed, meant, valuesKey, p.valuesKeyOf(columns[i]), text)
 		}
 	}
 	return hasBlank
@@ -109,12 +118,12 @@ func (r *problemList) showProposals() {
 
 // fittingEntry returns an unused mapping whose headings the table has, if the table has no mapping.
 // That is what remains when another file takes the place of a mapped one.
-func (t *tableReader) fittingEntry() *mappingEntry {
-	for _, e := range t.mapping.others {
+func (p *proposer) fittingEntry() *mappingEntry {
+	for _, e := range p.header.mapping.others {
 		m := tableMapping{written: e.Value}
-		found := m.renamings(t.header.cells)
+		found := m.renamings(p.header.cells)
 		misfit := func(h *entry) bool {
-			return !slices.Contains(found, renaming{entry: h}) || t.columnNamed(h.Value.Text) == nil
+			return !slices.Contains(found, renaming{entry: h}) || p.header.columnNamed(h.Value.Text) == nil
 		}
 		if headings := m.entries(headingsKey); len(headings) > 0 && !slices.ContainsFunc(headings, misfit) {
 			return e
@@ -124,9 +133,9 @@ func (t *tableReader) fittingEntry() *mappingEntry {
 }
 
 // valuesKeyOf returns the key under values that a column has, or else its name.
-func (t *tableReader) valuesKeyOf(c *column) string {
-	for _, e := range t.mapping.entries(valuesKey) {
-		if other := t.translatedColumn(e.Key); other != nil && other.at == c.at {
+func (p *proposer) valuesKeyOf(c *column) string {
+	for _, e := range p.header.mapping.entries(valuesKey) {
+		if other := p.header.translatedColumn(e.Key); other != nil && other.at == c.at {
 			return e.Key
 		}
 	}
@@ -146,15 +155,15 @@ func putText(n *node, text string, keys ...string) {
 }
 
 // unknownValues returns, for each column, the texts that it would refuse and a mapping can replace.
-func (t *tableReader) unknownValues(columns []*column) [][]string {
+func (p *proposer) unknownValues(columns []*column) [][]string {
 	values := make([][]string, len(columns))
-	for row := range t.rows {
+	for row := range p.body.rows {
 		if namesTotal(label(row).Text) {
 			continue
 		}
 		for i, c := range columns {
 			text := strings.TrimSpace(c.in(row).Text)
-			if len(values[i]) <= maxProposedValues && t.isUnknownValue(c, text) && !slices.Contains(values[i], text) {
+			if len(values[i]) <= maxProposedValues && p.isUnknownValue(c, text) && !slices.Contains(values[i], text) {
 				values[i] = append(values[i], strings.Clone(text))
 			}
 		}
@@ -168,25 +177,25 @@ func (t *tableReader) unknownValues(columns []*column) [][]string {
 }
 
 // isUnknownValue reports whether a cell is none of the column's choices, or a dash for no number.
-func (t *tableReader) isUnknownValue(c *column, text string) bool {
+func (p *proposer) isUnknownValue(c *column, text string) bool {
 	switch {
 	case c.isMissing(text):
 		return false
 	case c.numeric():
-		return c.optional && !t.recorded && meansNothing(text)
+		return c.optional && p.header.purpose != ofRecording && meansNothing(text)
 	case c.kind == boolField:
 		_, f := c.parseBool(text)
 		return f != nil
 	}
-	choices := t.choicesOf(c.field)
+	choices := c.choices()
 	isChoice := func(choice string) bool { return strings.EqualFold(choice, text) }
 	return choices != nil && !slices.ContainsFunc(choices, isChoice)
 }
 
 // withValuesProposal is withProposal for the fault of a cell, if a mapping can mend it.
-func (t *tableReader) withValuesProposal(c *column, row []cell, f *fault) *fault {
-	if t.problemCount < maxTableProblems && t.isUnknownValue(c, strings.TrimSpace(c.in(row).Text)) {
-		return t.withProposal(f)
+func (p *proposer) withValuesProposal(c *column, row []cell, f *fault) *fault {
+	if p.isUnknownValue(c, strings.TrimSpace(c.in(row).Text)) {
+		return p.withProposal(f)
 	}
 	return f
 }

@@ -17,7 +17,7 @@ import (
 // and a new tableReader starts again. So rows, problems and warnings are those of a tableReader.
 type quickReader struct {
 	*tableReader
-	// targets has an element for each of tableReader.columns.
+	// targets has an element for each of tableHeader.columns.
 	targets []*quickColumn
 	row     reflect.Value
 	take    func(reflect.Value)
@@ -32,7 +32,7 @@ type quickReader struct {
 
 // canReadQuickly reports whether a quickReader can take the rows, once the header has been read.
 // Only cells of text are translated.
-func (t *tableReader) canReadQuickly() bool { return !t.changesCells() || !t.scanner.ByRow }
+func (t *tableReader) canReadQuickly() bool { return !t.body.changesCells() || !t.scanner.ByRow }
 
 // quickRows is readQuickly for a table that is kept as a slice.
 func (t *tableReader) quickRows() (rows reflect.Value, ok bool) {
@@ -57,21 +57,21 @@ func (t *tableReader) quickRows() (rows reflect.Value, ok bool) {
 // readQuickly reads all that follows the header, and passes the rows to take as readRows does. If
 // it returns false, t and the rows so far must be discarded.
 func (t *tableReader) readQuickly(row reflect.Type, take func(reflect.Value)) bool {
-	t.findDates()
+	t.settleDates()
 	q := &quickReader{tableReader: t, row: reflect.New(row).Elem(), take: take}
 	q.allNamed = csvtext.Filled(t.header.cells) == len(t.header.cells)
 	q.assumesPoint = t.scanner.Separator == ','
 	if q.assumesPoint {
-		t.surveyed = true
+		t.cells.surveyed = true
 	} else {
-		t.surveyMarks()
+		t.cells.surveyMarks()
 	}
-	for _, c := range t.columns {
+	for _, c := range t.header.columns {
 		c.suspects = map[uint64]bool{} // Keys are compared at the end.
 		q.targets = append(q.targets, q.newColumn(c))
 	}
-	if t.stream != nil && t.stream.parquet != nil {
-		q.readParquet(t.stream.parquet.Rows())
+	if t.body.stream != nil && t.body.stream.parquet != nil {
+		q.readParquet(t.body.stream.parquet.Rows())
 	} else {
 		q.readCSV()
 	}
@@ -84,7 +84,7 @@ func (t *tableReader) readQuickly(row reflect.Type, take func(reflect.Value)) bo
 }
 
 func (q *quickReader) failed() bool {
-	return q.gaveUp || q.problemCount > 0 || (q.stream != nil && q.stream.failure != nil)
+	return q.gaveUp || q.log.count > 0 || (q.body.stream != nil && q.body.stream.failure != nil)
 }
 
 func (q *quickReader) readCSV() {
@@ -100,7 +100,7 @@ func (q *quickReader) readCSV() {
 // takeCells reads a row of text, and reports whether it is data.
 func (q *quickReader) takeCells(row []cell) bool {
 	if q.scanner.AtEnd() || namesTotal(label(row).Text) {
-		for _, c := range q.columns {
+		for _, c := range q.header.columns {
 			q.checkMark(c, row)
 		}
 		if q.isSummary(row) {
@@ -123,7 +123,7 @@ func (q *quickReader) takeCells(row []cell) bool {
 
 // isRegular reports whether tableReader.accepts would only count a row.
 func (q *quickReader) isRegular(row []cell) bool {
-	q.allHaveValues = q.allHaveValues || !slices.Contains(q.hasValues, false)
+	q.allHaveValues = q.allHaveValues || !slices.Contains(q.header.hasValues, false)
 	return q.allNamed && q.allHaveValues && len(row) == len(q.header.cells) && !strings.HasPrefix(row[0].Text, "#")
 }
 
@@ -147,7 +147,7 @@ func (q *quickReader) setByRules(c *quickColumn, row []cell) {
 // checkMark gives up at a number for which the survey of decimal marks matters.
 func (q *quickReader) checkMark(c *column, row []cell) {
 	text := c.in(row).Text
-	if !q.assumesPoint || text == "" || !c.numeric() || q.isTyped(c) {
+	if !q.assumesPoint || text == "" || !c.numeric() || c.stored.isTyped {
 		return
 	}
 	switch n := cellNumeral(text); n.ValidMarks() {
@@ -194,10 +194,11 @@ func (q *quickReader) isData(values []parquettext.Value) bool {
 // takeValues reads a data row of a Parquet file. cells is a buffer for the values that need text.
 func (q *quickReader) takeValues(values []parquettext.Value, line int, cells []cell) {
 	q.count++
-	for i, has := range q.hasValues {
-		if !has {
-			q.hasValues[i] = !values[i].IsEmpty()
+	if !q.allHaveValues {
+		for i, has := range q.header.hasValues {
+			q.header.hasValues[i] = has || !values[i].IsEmpty()
 		}
+		q.allHaveValues = !slices.Contains(q.header.hasValues, false)
 	}
 	cells[0].Line = line
 	for _, c := range q.targets {
@@ -225,7 +226,7 @@ func (q *quickReader) takeLine(rows *parquettext.Rows, line int, buffer []cell) 
 	row, err := q.scanner.Row(buffer[:0])
 	if err != nil || csvtext.Filled(row) == 0 {
 		q.gaveUp = true
-	} else if !q.isDecoration(row) && q.takeCells(row) {
+	} else if !q.body.isDecoration(row) && q.takeCells(row) {
 		q.lines.add(line)
 	}
 }

@@ -42,7 +42,7 @@ func (t *tableReader) readRecorded(row []cell, to reflect.Value) bool {
 	}
 	to.SetZero()
 	var missing []*column
-	for _, c := range t.columns {
+	for _, c := range t.header.columns {
 		isMissing, ok := t.readRecordedCell(c, row, to)
 		if !ok {
 			return false
@@ -62,11 +62,11 @@ func (t *tableReader) readRecordedCell(c *column, row []cell, to reflect.Value) 
 	if c.exported != nil && c.at < len(row) {
 		written := row[c.at]
 		defer func() { row[c.at] = written }() // A variable may read the same cell.
-		row[c.at] = t.exportedCell(c, row)
+		row[c.at] = c.exportedCell(row)
 	}
 	at := c.in(row)
 	given := !c.isMissing(strings.TrimSpace(at.Text))
-	if given && c.optional && c.kind != textField && t.isNotAvailable(c, at.Text) {
+	if given && c.optional && c.kind != textField && t.header.isNotAvailable(c, at.Text) {
 		c.notAvailable.note(at)
 		row[c.at].Text, given = "", false
 	}
@@ -76,10 +76,10 @@ func (t *tableReader) readRecordedCell(c *column, row []cell, to reflect.Value) 
 		return false, false
 	} else if f != nil {
 		c.odd.note(place, c.withNumberHelp(at.Text, f))
-		v, _ = t.value(c, "")
+		v, _ = t.cells.value(c, "")
 	}
 	if v.IsValid() {
-		to.FieldByIndex(c.path).Set(t.withoutAge(c, row, v))
+		to.FieldByIndex(c.path).Set(c.withoutAge(row, v))
 	}
 	if c.presence != nil {
 		presence := c.presenceOf(at.Text)
@@ -102,7 +102,7 @@ func isWordForNoValue(text string) bool {
 
 // isNotAvailable reports whether text stands for no value: as a word or, in a table with an MMSI,
 // as one of the numbers that the standard of AIS reserves for that.
-func (t *tableReader) isNotAvailable(c *column, text string) bool {
+func (h *tableHeader) isNotAvailable(c *column, text string) bool {
 	if isWordForNoValue(text) {
 		return true
 	}
@@ -119,8 +119,8 @@ func (t *tableReader) isNotAvailable(c *column, text string) bool {
 	default:
 		return false
 	}
-	return hasWord(t.header.cells[c.at].Text, headings...) && slices.ContainsFunc(t.header.cells, func(h cell) bool {
-		return hasWord(h.Text, "mmsi")
+	return hasWord(h.cells[c.at].Text, headings...) && slices.ContainsFunc(h.cells, func(heading cell) bool {
+		return hasWord(heading.Text, "mmsi")
 	})
 }
 
@@ -130,19 +130,19 @@ func (f *field) isAltitude() bool { return f.name == "alt" || f.name == "z" }
 // rows, or most cells of a column, cannot be read.
 func (t *tableReader) reportOdd() {
 	report := func(o oddCells, name, outcome string) {
-		if t.recorded && 2*o.count > t.count {
-			t.problem(o.first.Line, max(o.first.Column, 1), name,
+		if t.purpose == ofRecording && 2*o.count > t.count {
+			t.log.problem(o.first.Line, max(o.first.Column, 1), name,
 				faultf(o.fault.Help, "%s (%d of %d rows cannot be read)", o.fault.Text, o.count, t.count))
 		} else if o.count > 0 {
-			t.warnOf(warning.RowsLeftOut,
+			t.log.warnOf(warning.RowsLeftOut,
 				o.warnedCells, name, faultf(o.fault.Help, "%s, so %s", o.fault.Text, outcome))
 		}
 	}
 	report(t.oddRows, "", "this row is not used")
-	for _, c := range t.columns {
+	for _, c := range t.header.columns {
 		report(c.odd, c.name, "the cell is treated as empty")
 		if c.notAvailable.count > 0 {
-			t.warnOf(warning.MissingValue, c.notAvailable, c.name,
+			t.log.warnOf(warning.MissingValue, c.notAvailable, c.name,
 				faultf("", "%s indicates a missing value, so the cell is treated as empty",
 					quote(c.notAvailable.first.Text)))
 		}

@@ -1,35 +1,120 @@
 package scenario
 
 import (
-	"math"
 	"reflect"
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/base/feature"
-	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/formats/csvtext"
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/sim"
 )
 
-// ruleMarks are the characters of a horizontal rule.
-const ruleMarks = "-:+"
+// This file has the reader's one pass over the rows.
 
-// isDecoration reports whether a row is a comment, a horizontal rule, a header that is repeated
-// because files were concatenated, or a hidden row that the mapping leaves out.
-func (t *tableReader) isDecoration(row []cell) bool {
-	if t.skipsAsHidden(row) {
-		return true
+// rowFindings is what the rows so far have shown. tableReader.adopt joins those of two blocks.
+type rowFindings struct {
+	// count is the number of data rows, good or bad.
+	count int
+	lines rowLines
+	// oddRows counts the rows of a recording that cannot be read.
+	oddRows oddCells
+	// gaps counts the empty rows above data rows.
+	gaps warnedCells
+}
+
+// readRows consumes the rows up to an offset. It passes each row that has no problem to take, in a
+// value that the next row replaces.
+func (t *tableReader) readRows(typ reflect.Type, end int64, take func(reflect.Value)) {
+	value := reflect.New(typ).Elem()
+	t.eachRowUntil(end, func(row []cell) (ok bool) {
+		if t.purpose == ofRecording {
+			ok = t.readRecorded(row, value)
+		} else {
+			ok = !t.isSummary(row) && t.readRow(row, value)
+		}
+		if ok {
+			take(value)
+		}
+		return ok
+	})
+}
+
+// eachRow consumes the rows below the header. read reports whether it has taken a row as data.
+func (t *tableReader) eachRow(read func([]cell) bool) {
+	t.eachRowUntil(endOfTable, read)
+	t.log.reportUnlisted()
+}
+
+func (t *tableReader) eachRowUntil(end int64, read func([]cell) bool) {
+	buffer := make([]cell, 0, len(t.header.cells)+1)
+	for t.scanner.Offset() < end {
+		t.nextLine = t.scanner.Line
+		row, err := t.body.nextRow(&t.scanner, buffer)
+		// A misplaced quote that takes further lines with it is more than one odd row.
+		if err != nil && t.purpose == ofRecording && t.scanner.Line == err.Line && *err.Flaw == *csvtext.MisplacedQuote() {
+			t.count++
+			t.oddRows.note(cell{Line: err.Line, Column: err.Column}, err.Flaw)
+			continue
+		} else if err != nil {
+			t.log.problem(err.Line, err.Column, "", err.Flaw)
+			continue
+		}
+		if row == nil {
+			break
+		}
+		if row[0].Line > t.nextLine {
+			t.gaps.note(cell{Line: t.nextLine})
+		}
+		if !t.body.isDecoration(row) && read(t.body.translate(row)) {
+			t.lines.add(row[0].Line)
+		}
 	}
-	if len(t.header.cells) == 1 {
+}
+
+// isSummary reports whether the row that has just been scanned holds totals or a note.
+func (t *tableReader) isSummary(row []cell) bool {
+	return t.totals.isSummary(row, rowPosition{above: t.count, isLast: t.scanner.AtEnd(), nextLine: t.nextLine})
+}
+
+// readRow reads the cells of one row into to.
+func (t *tableReader) readRow(row []cell, to reflect.Value) bool {
+	if !t.accepts(row) {
 		return false
 	}
-	first := row[0].Text
-	comment := len(row) != len(t.header.cells) && strings.HasPrefix(first, "#") && (len(row) == 1 || strings.HasPrefix(first, "# "))
-	// A lone dash is a value in a table of text, and "no unit" or "nothing" under a number.
-	rule := !slices.ContainsFunc(row, func(c cell) bool { return strings.Trim(c.Text, ruleMarks) != "" }) &&
-		(len(label(row).Text) > 2 || slices.ContainsFunc(t.columns, func(c *column) bool { return c.numeric() && c.in(row).Text != "" }))
-	return comment || rule || slices.EqualFunc(row, t.header.cells, func(a, b cell) bool { return a.Text == b.Text })
+	to.SetZero()
+	before := t.log.count
+	for _, c := range t.header.columns {
+		if v := t.readCell(c, row); v.IsValid() {
+			to.FieldByIndex(c.path).Set(v)
+		}
+		c.setPresence(to, c.in(row).Text)
+		t.noteIfMissing(c, row)
+	}
+	return t.log.count == before
+}
+
+// accepts counts a data row, and reports whether its cells line up with their headings.
+func (t *tableReader) accepts(row []cell) bool {
+	fault := t.countRow(row)
+	if fault != nil {
+		t.log.problem(row[0].Line, 1, "", fault)
+	}
+	return fault == nil
+}
+
+// countRow is accepts, but leaves the fault to its caller.
+func (t *tableReader) countRow(row []cell) *fault {
+	t.count++
+	if fault := t.checkWidth(row); fault != nil {
+		return fault
+	}
+	for i, has := range t.header.hasValues[:min(len(row), len(t.header.hasValues))] {
+		if !has {
+			t.header.hasValues[i] = row[i].Text != ""
+		}
+	}
+	return nil
 }
 
 // checkWidth returns a fault if the cells of a row may not line up with their headings.
@@ -41,9 +126,9 @@ func (t *tableReader) checkWidth(row []cell) *fault {
 		return faultf("remove the row or, if it is data, quote its first cell", "the row starts like a comment but has as many cells as the header")
 	}
 	spills := func(c *column) bool {
-		return c.at+1 < len(t.header.cells) && t.header.cells[c.at+1].Text == "" && t.splits(c, row)
+		return c.at+1 < len(t.header.cells) && t.header.cells[c.at+1].Text == "" && t.body.splits(c, row)
 	}
-	if slices.ContainsFunc(t.columns, spills) {
+	if slices.ContainsFunc(t.header.columns, spills) {
 		return faultf("quote numbers with decimal or thousands commas, or give the column a heading", "a number is followed by digits in a column without a heading")
 	}
 	help := "quote text that contains commas"
@@ -54,9 +139,9 @@ func (t *tableReader) checkWidth(row []cell) *fault {
 		help = "use the header's separator in every row, and begin a note with #"
 	case len(row) < n:
 		help = "keep the separators of empty cells"
-	case len(row) == t.width && csvtext.Filled(row[n:]) == 0 && (t.count > 1 || !t.splitsNumber(row)):
+	case len(row) == t.width && csvtext.Filled(row[n:]) == 0 && (t.count > 1 || !t.body.splitsNumber(row)):
 		return nil // Every row ends with a separator.
-	case t.splitsNumber(row):
+	case t.body.splitsNumber(row):
 		help = "quote text with commas and numbers with decimal or thousands commas; if all rows end with a comma, end the header with one too"
 	case t.scanner.Separator != ',':
 		help = "give every column a heading, and quote text that contains the separator"
@@ -64,164 +149,98 @@ func (t *tableReader) checkWidth(row []cell) *fault {
 	return faultf(help, "the row has %d cells but the header has %d", len(row), len(t.header.cells))
 }
 
-// splitsNumber reports whether a row that is too wide may hold a number with an unquoted comma.
-func (t *tableReader) splitsNumber(row []cell) bool {
-	return slices.ContainsFunc(t.columns, func(c *column) bool { return t.splits(c, row) })
-}
-
-// splits reports whether a column's cell and the next may be one number.
-func (t *tableReader) splits(c *column, row []cell) bool {
-	return t.scanner.Separator == ',' && c.numeric() && c.at >= 0 && c.at+1 < len(row) &&
-		!strings.Contains(row[c.at].Text, ".") && quantity.Digits(row[c.at+1].Text) > 0
-}
-
-// label returns the first non-empty cell of a row.
-func label(row []cell) cell {
-	return row[max(slices.IndexFunc(row, func(c cell) bool { return c.Text != "" }), 0)]
-}
-
-func meansTotal(word string) bool {
-	switch word {
-	case "total", "totals", "subtotal", "grandtotal", "sum", "summe", "gesamt", "gesamtergebnis", "ergebnis", "totale", "totaal", "итого", "合计", "合計":
-		return true
+// readCell returns the value of a column in a row. It is invalid if the cell has a problem, or
+// leaves the column its zero value.
+func (t *tableReader) readCell(c *column, row []cell) reflect.Value {
+	if c.at < 0 && !c.key && c.parsedDefault.IsValid() {
+		return c.parsedDefault // a table often lacks most of its columns
 	}
-	return false
-}
-
-// namesTotal reports whether the label of a row has a word for a total.
-func namesTotal(label string) bool {
-	letters := 0
-	for i := range len(label) {
-		if label[i] >= 'A' {
-			letters++
-		}
-	}
-	if letters < len("sum") {
-		return false // Most labels are numbers or codes.
-	}
-	for word := range strings.FieldsFuncSeq(strings.ToLower(label), isPunctuation) {
-		if meansTotal(word) {
-			return true
-		}
-	}
-	return label == "All" // as pandas calls it
-}
-
-// isSummary reports whether a row holds totals or a note instead of data. A label alone does not
-// decide, since Total is also a name: the numbers have to add up. Doubtful rows are reported.
-func (t *tableReader) isSummary(row []cell) bool {
-	l := label(row)
-	labelled := namesTotal(l.Text)
-	isFormula := t.isSumFormula(row)
-	mayBeSummary := labelled || isFormula || t.scanner.AtEnd()
-	if !mayBeSummary || t.mapping.choice(totalsKey) == noTotals {
-		return false
-	}
-	if t.scanner.AtEnd() && namesMean(l.Text) {
-		t.endsWithMeanLabel, t.usedSums = true, true // A draft would lose it.
-	}
-	name := words(l.Text)
-	// SUM in capitals may well be a code.
-	bare := labelled && meansTotal(fold(l.Text)) && l.Text != "SUM"
-	unnamed := slices.ContainsFunc(t.columns, func(c *column) bool { return c.kind == textField && !c.optional && c.in(row).Text == "" })
-	adds := (labelled || (unnamed && row[0].Text == "" && t.scanner.AtEnd())) && t.addsUp(row)
+	v, at, fault := t.parseCell(c, row)
 	switch {
-	case adds && ((labelled && unnamed) || (bare && t.count > 1 && t.scanner.AtEnd())):
-		t.endGroup()
-		return true
-	case isFormula || t.isNamelessSum(row):
-		t.endGroup()
-		t.usedSums = true // No draft can end a group.
-		t.uses(feature.Totals)
-		return true
-	case adds && (t.count > 1 || (bare && t.scanner.AtEnd())):
-		t.endGroup()
-		t.problem(l.Line, l.Column, "", faultf(t.totalHelp(),
-			"this looks like a totals row: it contains the sum of the rows above it"))
-		return true
-	case bare && (t.count == 0 || t.scanner.AtEnd()):
-		t.problem(l.Line, l.Column, "", faultf(t.totalHelp(),
-			"%s looks like a totals row, but does not contain the sums of the rows above it", quote(l.Text)))
-		return true
-	case csvtext.Filled(row) == 1 && csvtext.Filled(t.header.cells) > 1 && len(name) > 1 && l.Line > t.nextLine && t.count > 0 && t.scanner.AtEnd():
-		t.problem(l.Line, l.Column, "", faultf("remove it or, if it is data, remove the empty row above it",
-			"%s looks like a note below the table", quote(l.Text)))
-		return true
-	case t.count > 1 && t.scanner.AtEnd() && t.mayBeTotal(row):
-		t.doubtedLine = row[0].Line
-		t.warn(warning.Refused, l, "", faultf(t.totalHelp(),
-			"%s may be a total: it contains the sum of the rows above it", quote(l.Text)))
+	case fault == nil:
+	case at != c.in(row):
+		t.log.problem(at.Line, at.Column, "", fault)
+	case c.osmSpeed:
+		c.odd.note(at, faultf(`expected km/h as in 50, or "30 mph"`, "%s is not a single speed limit", quote(at.Text)))
+	default:
+		t.cellProblem(c, row, fault)
 	}
-	return false
+	return v
 }
 
-// endGroup begins the rows of the next subtotal.
-func (t *tableReader) endGroup() {
-	for _, c := range t.columns {
-		c.subtotal = 0
+// parseCell is readCell, but leaves the fault to its caller. at is the cell, or the place of a
+// misplaced quote in it.
+func (t *tableReader) parseCell(c *column, row []cell) (_ reflect.Value, at cell, _ *fault) {
+	at = c.in(row)
+	if fault := c.sheetFault(at); fault != nil {
+		return reflect.Value{}, at, fault
+	}
+	// Tab-separated files commonly have no quoting at all, and in an angle a quote marks seconds.
+	if i := strings.IndexByte(at.Text, '"'); i >= 0 && !at.Quoted && t.scanner.Separator != '\t' && c.measure.Dimension != quantity.Angle {
+		return reflect.Value{}, cell{Line: at.Line, Column: at.Column + i}, csvtext.MisplacedQuote()
+	}
+	v, fault := t.cells.cachedValue(c, at.Text)
+	if fault == nil {
+		fault = t.unique(c, v, at, row[0].Line)
+	}
+	if fault != nil {
+		return reflect.Value{}, at, fault
+	}
+	c.notePresence(at, v)
+	if v.IsValid() && !c.isMissing(at.Text) {
+		if t.isDraft && c.numeric() {
+			c.addends = append(c.addends, magnitude(v))
+		}
+		if c.numeric() {
+			c.addToSums(magnitude(v))
+		}
+		t.cells.noteAssumptions(c, at, v)
+	}
+	return v, at, nil
+}
+
+// unique returns a fault if an earlier row has the same value in a key column.
+func (t *tableReader) unique(c *column, v reflect.Value, at cell, line int) *fault {
+	if !c.key || !v.IsValid() || (c.suspects != nil && !c.suspects[keyHash(v)]) {
+		return nil
+	}
+	key := v.Interface()
+	first, isRepeated := c.seen[key]
+	if !isRepeated {
+		c.noteKey(key, line)
+		return nil
+	}
+	if file := t.header.source.facts(); file.parts != nil {
+		return faultf("keep one", "duplicate %s: %s", quote(at.Text), file.rowsInParts(first, line))
+	}
+	return faultf("keep one", "duplicate %s: %ss %d and %d", quote(at.Text), t.body.lineWord(), first, line)
+}
+
+// noteIfMissing remembers that the current row has no value in a column, for Table.Missing.
+func (t *tableReader) noteIfMissing(c *column, row []cell) {
+	if t.listsMissing && c.at >= 0 && c.presenceOf(c.in(row).Text) != sim.CellGiven {
+		c.missing = append(c.missing, t.lines.count)
 	}
 }
 
-// addsUp reports whether a number in the row is the sum of its column so far.
-func (t *tableReader) addsUp(row []cell) bool {
-	return slices.ContainsFunc(t.columns, func(c *column) bool { return t.holdsSum(c, row) })
-}
-
-// holdsSum reports whether the row's number in column c is the sum of the column so far.
-func (t *tableReader) holdsSum(c *column, row []cell) bool {
-	text := c.in(row).Text
-	if !c.numeric() || text == "" {
-		return false
-	}
-	t.usedSums = true
-	t.surveyMarks()
-	// A sum may be out of the range of a single value.
-	unbounded, f := *c, *c.field
-	f.min = nil
-	f.max = nil
-	f.above = nil
-	unbounded.field = &f
-	v, fault := t.number(&unbounded, text)
-	x, tolerance := magnitude(v), 0.0
-	if c.kind == floatField {
-		tolerance = math.Abs(x) / 1e6
-	}
-	return fault == nil && x != 0 && min(math.Abs(x-c.total), math.Abs(x-c.subtotal)) <= tolerance
-}
-
-// mayBeTotal reports whether a row that is not labelled as a total looks like one. A single
-// matching sum can be coincidence, so the row also needs a name such as "All towns", or other
-// numbers that are all sums or 0.
-func (t *tableReader) mayBeTotal(row []cell) bool {
-	var names, sums, zeros, others int
-	for _, c := range t.columns {
-		switch text := c.in(row).Text; {
-		case text == "" || c.time != "":
-		case !c.numeric():
-			names++
-		case (c.isPlaneAxis() || c.measure.Compass != "") && t.holdsSum(c, row):
-			// The last corner of a square is the sum of the others.
-		case t.holdsSum(c, row) && !t.isHalf(c, row):
-			sums++
-		case !strings.ContainsAny(text, "123456789"):
-			zeros++
-		case c.measure.Dimension != quantity.Angle || t.count < 3: // A total may be given a position.
-			others++
+// cellProblem reports a bad cell along with its likely cause.
+func (t *tableReader) cellProblem(c *column, row []cell, f *fault) {
+	at := row[max(c.at, 0)]
+	if !t.log.isFull() && c.sheetFault(c.in(row)) == nil {
+		if c.order == "" && t.calendar.dateDoubt(at.Text) == nil {
+			f = c.withNumberHelp(at.Text, f)
+		}
+		switch merged := t.header.mergedHeaderHelp(row); {
+		case merged != "":
+			f.Help = merged
+		case csvtext.Filled(row) == 1 && len(row) > 2:
+			f.Help += "; if this row is a note or a subheading, remove it"
+		case t.count == 1 && c.numeric() && at.Text != "" && numberHelp(at.Text) == "" && !slices.ContainsFunc(row, func(x cell) bool { return c.looksValid(x.Text) }):
+			f.Help += "; if this is a row of units or a second header row, remove it"
 		}
 	}
-	return sums > 0 && (hasWord(label(row).Text, "all", "overall", "combined", "whole", "entire") ||
-		(names == 1 && others == 0 && (t.count > 2 || sums+zeros > 2)))
-}
-
-// magnitude returns a number as a float, and 0 for anything else.
-func magnitude(v reflect.Value) float64 {
-	switch {
-	case v.CanFloat():
-		return v.Float()
-	case v.CanInt():
-		return float64(v.Int())
-	case v.CanUint():
-		return float64(v.Uint())
+	if !t.log.isFull() {
+		f = t.proposals.withValuesProposal(c, row, f)
 	}
-	return 0
+	t.log.problem(at.Line, at.Column, c.name, f)
 }

@@ -1,17 +1,14 @@
 package scenario
 
 import (
-	"slices"
 	"sync"
 
 	"github.com/simnode/simnode/internal/formats/csvtext"
-	"github.com/simnode/simnode/scenario/internal/parquettext"
-	"github.com/simnode/simnode/scenario/internal/workbook"
 )
 
-// Many tables may each take a few columns of one wide file. They share the work that does not depend
-// on their columns: reading the file, decoding it, and splitting its rows. Each still has a reader
-// of its own, so its rows, problems and warnings do not depend on the other tables.
+// Many tables may each take a few columns of one wide file. They share the work that does not
+// depend on their columns: reading the file, decoding it, and splitting its rows. Each still has a
+// reader of its own, so its rows, problems and warnings do not depend on the other tables.
 
 // A split row takes several times the memory of its text, so only wide files that are read often
 // are split ahead, and only their first cells.
@@ -21,8 +18,8 @@ const (
 	mostSplitCells      = 1 << 23
 )
 
-// ShareFiles calls read. Until that returns, the document's tables that name the same file share its
-// text, which stays in memory. It is for simnode itself, and affects only speed.
+// ShareFiles calls read. Until that returns, the document's tables that name the same file share
+// its text, which stays in memory. It is for simnode itself, and affects only speed.
 func ShareFiles(d *Document, read func()) {
 	d.setSharedFiles(map[string]*sharedFile{})
 	defer d.setSharedFiles(nil)
@@ -59,63 +56,33 @@ type sharedFile struct {
 	// mu guards the rest.
 	mu sync.Mutex
 	// decoded is nil until a reader has decoded the file without a fault.
-	decoded *decodedFile
+	decoded *tableText
 	// readings counts the readers that have found their header.
 	readings int
 	split    splitRows
 }
 
-// decodedFile is what tableReader.decode returns, and what it leaves in its reader.
-type decodedFile struct {
-	text    string
-	name    string
-	byRow   bool
-	sheet   *workbook.Sheet
-	parquet []parquettext.Column
-	doubts  []parquettext.Doubt
-	parquetFindings
-}
-
-// textFor has the effect of t.decode.
-func (f *sharedFile) textFor(t *tableReader) (string, *fault) {
+// decode is decodeTable, which only the first reader has to wait for.
+func (f *sharedFile) decode(name string, isSpared bool) (tableText, *csvtext.Error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.decoded != nil {
-		return f.decoded.giveTo(t), nil
+	if f.decoded == nil {
+		text, err := decodeTable(name, f.data, isSpared)
+		if err != nil {
+			return tableText{}, err
+		}
+		f.decoded = &text
 	}
-	text, fault := t.decode(f.data)
-	if fault != nil {
-		return "", fault
-	}
-	f.decoded = &decodedFile{
-		text: text, name: t.file, byRow: t.scanner.ByRow, parquetFindings: t.parquetFindings,
-		parquet: slices.Clone(t.parquet), doubts: slices.Clone(t.doubts),
-	}
-	if t.sheet != nil {
-		f.decoded.sheet = t.sheet.Sheet
-	}
-	return text, nil
+	return *f.decoded, nil
 }
 
-func (d *decodedFile) giveTo(t *tableReader) (text string) {
-	t.file = d.name
-	t.scanner.ByRow = d.byRow
-	t.parquet = slices.Clone(d.parquet)
-	t.doubts = slices.Clone(d.doubts)
-	t.parquetFindings = d.parquetFindings
-	if d.sheet != nil {
-		t.sheet = newTableSheet(d.sheet)
-	}
-	return d.text
-}
-
-// splitFor returns the split rows of the file, or nil. t has read its header.
-func (f *sharedFile) splitFor(t *tableReader) splitRows {
+// splitFor returns the split rows of the file, or nil. body is that of one of its tables.
+func (f *sharedFile) splitFor(body *tableBody) splitRows {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.readings++
-	if f.split == nil && f.readings > readingsBeforeSplit && len(t.header.cells) >= leastSplitColumns {
-		f.split = splitFrom(t.body)
+	if f.split == nil && f.readings > readingsBeforeSplit && len(body.header.cells) >= leastSplitColumns {
+		f.split = splitFrom(body.start)
 	}
 	return f.split
 }
@@ -147,20 +114,4 @@ func splitFrom(s csvtext.Scanner) splitRows {
 		}
 	}
 	return rows
-}
-
-// nextRow is s.Next. It copies split cells only for a reader that changes them.
-func (t *tableReader) nextRow(s *csvtext.Scanner, buffer []cell) ([]cell, *csvtext.Error) {
-	if t.split == nil {
-		return s.Next(buffer)
-	}
-	row := t.split[startOfRow(s)]
-	if row == nil {
-		return s.Next(buffer)
-	}
-	*s = row.after
-	if t.changesCells() || t.recorded {
-		return append(buffer[:0], row.cells...), nil
-	}
-	return row.cells, nil
 }

@@ -39,7 +39,9 @@ func compareSharing(t *testing.T, about, name string, data []byte, types ...refl
 		for _, file := range []*sharedFile{nil, shared} {
 			r := readerOf(t, row, name, data)
 			r.shared = file
-			if got := outcomeOf(r.result(r.readTable().Rows)); got != want {
+			table := r.readTable()
+			read := &paramTable{table.Rows, *r.log.problems, table.file, *r.calendar, r.spellings}
+			if got := outcomeOf(read); got != want {
 				t.Fatalf("%s\nreading %d as %v, shared: %t: got\n%s\nwant\n%s", about, i, row, file != nil, got, want)
 			}
 		}

@@ -1,8 +1,6 @@
 package scenario
 
 import (
-	"crypto/sha256"
-	"errors"
 	"fmt"
 	"io"
 	"math"
@@ -13,192 +11,93 @@ import (
 
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/formats/csvtext"
-	"github.com/simnode/simnode/internal/formats/filetype"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/scenario/internal/workbook"
 )
 
-// This file makes a sheet of a workbook serve as a table. A source knows only whole files, so a
-// bundle holds a workbook once, however many of its sheets are read.
-
-// fileOf returns a name without its choice of a sheet, unless a file has the whole name.
-func fileOf(files source, name string) string {
-	file, _ := filetype.CutSheet(name)
-	if file == name {
-		return name
-	}
-	if whole, missing := withoutKeeping(files).open(name); missing == nil {
-		_ = whole.Close() // Nothing was written.
-		return name
-	}
-	return file
+// sheetSource is a sheet of a workbook, or a range in it.
+type sheetSource struct {
+	csvSource
+	sheet *workbook.Sheet
 }
 
-// openChosen opens the file of a name that may choose a sheet.
-func openChosen(files source, name string) (io.ReadCloser, *fault) {
-	file := fileOf(files, name)
-	noteChoice(files, file, strings.TrimPrefix(name[len(file):], "#"))
-	return files.open(file)
-}
-
-// shownName is source.shown for a name that may choose a sheet.
-func shownName(files source, name string) string {
-	file := fileOf(files, name)
-	return files.shown(file) + name[len(file):]
-}
-
-func (f *documentFiles) shownName(name string) string {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	return shownName(f.source, name)
-}
-
-// sheetOf returns what a name chooses in a workbook, or "".
-func sheetOf(name string) string {
-	_, choice := filetype.CutSheet(name)
-	return choice
-}
-
-// onSheetOf returns the name of a file with the sheet that another name has, if any.
-func onSheetOf(name, other string) string {
-	if sheet := sheetOf(other); sheet != "" {
-		file, _ := filetype.CutSheet(name)
-		return file + "#" + sheet
-	}
-	return name
-}
-
-// sumOf returns the hash of what a name chooses in the data of its file.
-func sumOf(name string, data []byte) [32]byte {
-	sum := workbook.Sum(data)
-	if choice := sheetOf(name); choice != "" && workbook.Is(name, inMemory(data)) {
-		return sha256.Sum256(append(sum[:], choice...))
-	}
-	return sum
-}
-
-// parseSheet passes a sheet of a workbook as CSV to a reader that is no tableReader.
-// Its warnings about the key at path go to a list.
-func parseSheet[T any](shown string, data []byte, parse func([]byte) (T, error), path string, to *problemList) (T, *fault) {
-	var value T
-	sheet, f := workbook.Read(shown, inMemory(data))
+// openSheet returns the table in a workbook. Messages name its sheet from then on.
+func openSheet(name string, file *io.SectionReader) (tableText, *csvtext.Error) {
+	sheet, f := workbook.Read(name, file)
 	if f != nil {
-		return value, faultf(f.Help, "%s: %s", shown, f.Text)
+		return tableText{}, &csvtext.Error{Flaw: f}
 	}
-	value, err := parse(sheet.CSV())
-	if cell, ok := errors.AsType[*csvtext.CellError](err); ok {
-		at := workbook.Position(sheet.Name, cell.Line, sheet.Column(cell.Index))
-		return value, faultf(cell.Flaw.Help, "%s: %s", at, cell.Flaw.Text)
-	} else if err != nil {
-		return value, faultf("", "%s: %s", sheet.Name, shorten(err.Error()))
+	s := &sheetSource{sheet: sheet}
+	s.sourceFacts = sourceFacts{
+		name: sheet.Name, byRow: true, hasSummaries: sheet.HasSummaries(), hidden: sheet.Hidden,
+		hasPoint: true, // sheetFault refuses the texts for which that is a guess.
 	}
-	warnOfWholeSheet(sheet, path, to)
-	return value, nil
+	return tableText{source: s, whole: sheet.Text()}, nil
 }
 
-// fileData returns the data of a file parameter, which is CSV if its name chooses a sheet.
-func (b *binder) fileData(path, name string, data []byte) ([]byte, *fault) {
-	if sheetOf(name) == "" || !workbook.Is(name, inMemory(data)) {
-		noteChoice(b.files, name, wholeWorkbook)
-		return data, nil
+func (s *sheetSource) starts(text csvtext.Scanner) []csvtext.Scanner {
+	text.Separator = workbook.Separator
+	text.Line = s.sheet.FirstRow()
+	text.ByRow = true
+	return []csvtext.Scanner{text}
+}
+
+func (s *sheetSource) place(line, column int) place {
+	return s.csvSource.place(line, s.sheet.Column(column-1))
+}
+
+func (s *sheetSource) stored(i int) storedColumn {
+	return storedColumn{label: workbook.ColumnName(s.sheet.Column(i))}
+}
+
+func (s *sheetSource) mergedHeading(line int) (heading cell, over workbook.Range, ok bool) {
+	if over, ok = s.sheet.MergedOverRows(line); ok {
+		heading = cell{Text: s.sheet.At(over.Top, over.Left).Text, Line: over.Top, Column: s.sheet.Index(over.Left) + 1}
 	}
-	asItIs := func(csv []byte) ([]byte, error) { return csv, nil }
-	return parseSheet(shownName(b.files, name), data, asItIs, path, &b.problemList)
+	return heading, over, ok
 }
 
-// tableSheet is the sheet that a tableReader reads.
-type tableSheet struct {
-	*workbook.Sheet
-	// merged holds the merged ranges below the header, by the index of a used column.
-	merged map[int][]workbook.Range
-	// hasDecimalCommas is set if a number that is stored as text has a decimal comma.
-	hasDecimalCommas bool
-}
-
-func newTableSheet(sheet *workbook.Sheet) *tableSheet {
-	return &tableSheet{Sheet: sheet, merged: map[int][]workbook.Range{}}
-}
-
-// openSheet returns the text of the table in a workbook. Messages name its sheet from then on.
-func (t *tableReader) openSheet(file *io.SectionReader) (string, *fault) {
-	t.scanner.ByRow = true
-	sheet, f := workbook.Read(t.file, file)
-	if f != nil {
-		return "", f
+func (s *sheetSource) headerHint(h *tableHeader) string {
+	if h.score(h.cells) > 0 {
+		return ""
 	}
-	t.sheet = newTableSheet(sheet)
-	t.file = sheet.Name
-	return sheet.Text(), nil
+	return fmt.Sprintf("; expected a header in the first %d rows, or choose a range", maxTitleRows)
 }
 
-// openSheetStream is openStream for a workbook, which is held in memory even for a streamed table.
-func (t *tableReader) openSheetStream(file *io.SectionReader) *fault {
-	text, f := t.openSheet(file)
-	whole := func() ([]byte, bool, *fault) { return []byte(text), false, nil }
-	t.stream = &textStream{file: file, begin: func() nextPiece { return whole }}
-	return f
-}
-
-// starts returns a scanner at the start of the text for each separator that it may have.
-func (t *tableReader) starts(start csvtext.Scanner) (scanners []csvtext.Scanner) {
-	if t.sheet != nil {
-		start.Separator = workbook.Separator
-		start.Line = t.sheet.FirstRow()
-		start.ByRow = true
-		return []csvtext.Scanner{start}
-	}
-	for _, separator := range []byte(separators(start.Text)) {
-		start.Separator, start.Line = separator, 1
-		scanners = append(scanners, start)
-	}
-	return scanners
-}
-
-// surveySheet prepares for the rows of a sheet, once the columns are known.
-func (t *tableReader) surveySheet() {
-	s, header := t.sheet, t.header.cells[0].Line
-	for _, c := range t.columns {
-		c.proven = quantity.DecimalPoint // sheetFault refuses the texts for which that is a guess.
-		if c.at >= 0 {
-			s.merged[c.at] = s.MergedInto(s.Column(c.at), header)
-		}
-	}
-	t.surveyed = true
-	for row := range t.rows {
-		s.hasDecimalCommas = s.hasDecimalCommas || slices.ContainsFunc(t.columns, func(c *column) bool {
+func (s *sheetSource) survey(body *tableBody, log *tableLog) {
+	h := body.header
+	headerLine := h.cells[0].Line
+	hasDecimalCommas := false
+	for row := range body.rows {
+		hasDecimalCommas = hasDecimalCommas || slices.ContainsFunc(h.columns, func(c *column) bool {
 			in := c.in(row)
 			return in.Quoted && c.numeric() && cellNumeral(in.Text).ValidMarks() == quantity.DecimalComma
 		})
 	}
-	for _, c := range t.columns {
-		t.warnOfLostPercents(c)
+	for _, c := range h.columns {
+		if c.at >= 0 {
+			number := s.sheet.Column(c.at)
+			c.sheet = &sheetColumn{s.sheet, number, s.sheet.MergedInto(number, headerLine), hasDecimalCommas}
+			refuseLostPercents(c, body, log)
+		}
 	}
-	hidden := s.Hidden[sort.SearchInts(s.Hidden, header+1):]
-	if len(hidden) > 0 && t.mapping.choice(hiddenKey) == "" {
+	hidden := s.hidden[sort.SearchInts(s.hidden, headerLine+1):]
+	if len(hidden) > 0 && h.mapping.choice(hiddenKey) == "" {
 		help := fmt.Sprintf("to read such rows, %s; to leave them out, write %s in place of %s",
-			t.mapping.addHelp(hiddenKey, readHidden), skipHidden, readHidden)
-		t.warnOf(warning.Refused, warnedCells{cell{Line: hidden[0]}, len(hidden)}, "",
+			h.mapping.addHelp(hiddenKey, readHidden), skipHidden, readHidden)
+		log.warnOf(warning.Refused, warnedCells{cell{Line: hidden[0]}, len(hidden)}, "",
 			faultf(help, "this row is hidden or filtered out, and may or may not be data"))
 	}
 }
 
-// skipsAsHidden reports whether a row is hidden in its sheet, and the mapping leaves such rows out.
-func (t *tableReader) skipsAsHidden(row []cell) bool {
-	if t.sheet == nil {
-		return false
-	}
-	_, isHidden := slices.BinarySearch(t.sheet.Hidden, row[0].Line)
-	return isHidden && t.mapping.choice(hiddenKey) == skipHidden
-}
-
-// warnOfLostPercents refuses a fraction among percentages, under a heading with (%). A spreadsheet
+// refuseLostPercents refuses a fraction among percentages, under a heading with (%). A spreadsheet
 // stores 80% as 0.8, and shows that once the cell has lost its format.
-func (t *tableReader) warnOfLostPercents(c *column) {
-	if c.at < 0 || (c.unit != "%" && c.measure.Percent != quantity.AsPercent) {
+func refuseLostPercents(c *column, body *tableBody, log *tableLog) {
+	if c.unit != "%" && c.measure.Percent != quantity.AsPercent {
 		return
 	}
 	var percents, fractions warnedCells
-	for row := range t.rows {
+	for row := range body.rows {
 		at := c.in(row)
 		x, err := strconv.ParseFloat(at.Text, 64)
 		switch {
@@ -209,26 +108,48 @@ func (t *tableReader) warnOfLostPercents(c *column) {
 		}
 	}
 	if percents.count > 0 && fractions.count > 0 {
-		t.warnOf(warning.Refused, fractions, c.name, faultf("format all cells as percentages, or none",
+		log.warnOf(warning.Refused, fractions, c.name, faultf("format all cells as percentages, or none",
 			"%s is no percentage, unlike %s, and is read as %[1]s%%", fractions.first.Text, percents.first.Text))
 	}
 }
 
+// sheetColumn is the column of a sheet that a column of the table is read from. It never changes.
+type sheetColumn struct {
+	*workbook.Sheet
+	number int
+	// merged holds its merged ranges below the header.
+	merged []workbook.Range
+	// hasDecimalCommas is set if a number that is stored as text has a decimal comma, in any column
+	// that is read.
+	hasDecimalCommas bool
+}
+
+// origin returns how a cell of the column got its value.
+func (c *column) origin(at cell) workbook.Origin {
+	if c.sheet == nil {
+		return workbook.Typed
+	}
+	return c.sheet.At(at.Line, c.sheet.number).Origin
+}
+
 // sheetFault refuses a cell of a sheet whose text is not all that there is to know about it.
-func (t *tableReader) sheetFault(c *column, at cell) *fault {
-	if t.sheet == nil || at.Line == 0 {
+func (c *column) sheetFault(at cell) *fault {
+	if c.sheet == nil || at.Line == 0 {
 		return nil
 	}
-	s, column := t.sheet, t.sheet.Column(c.at)
-	merged := s.merged[c.at]
+	return c.sheet.fault(c, at)
+}
+
+func (s *sheetColumn) fault(c *column, at cell) *fault {
+	merged := s.merged
 	i := sort.Search(len(merged), func(i int) bool { return merged[i].Bottom >= at.Line })
-	if i < len(merged) && merged[i].Top <= at.Line && (merged[i].Top < at.Line || merged[i].Left < column) {
+	if i < len(merged) && merged[i].Top <= at.Line && (merged[i].Top < at.Line || merged[i].Left < s.number) {
 		return faultf("unmerge the cells, and give each its own value",
 			"the cell is merged with others, in %v", merged[i])
 	}
-	stored := s.At(at.Line, column)
-	switch kind := stored.Kind; {
-	case stored.Text != at.Text && kind != workbook.Text: // A mapping says what it stands for.
+	saved := s.At(at.Line, s.number)
+	switch kind := saved.Kind; {
+	case saved.Text != at.Text && kind != workbook.Text: // A mapping says what it stands for.
 	case kind == workbook.Error:
 		return faultf("correct the cell, or clear it", "the cell has the error value %s", at.Text)
 	case kind == workbook.Uncalculated:
@@ -245,25 +166,4 @@ func (t *tableReader) sheetFault(c *column, at cell) *fault {
 		}
 	}
 	return nil
-}
-
-// rowPlace returns the place of a line of the table. In a sheet, that is its cell in the named
-// column or else in the first column that is read.
-func (t *tableFile) rowPlace(line int, column string) place {
-	at := t.placeIn(t.path, line, 1)
-	if sheetOf(t.path) == "" {
-		return at
-	}
-	var columns []int
-	for name, heading := range t.headings {
-		if name == column {
-			at.Column = heading.Column
-			return at
-		}
-		columns = append(columns, heading.Column)
-	}
-	if len(columns) > 0 {
-		at.Column = slices.Min(columns)
-	}
-	return at
 }

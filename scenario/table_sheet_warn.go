@@ -24,22 +24,18 @@ type sheetReview struct {
 	to        *problemList
 }
 
-// warnOfSheet reviews the sheet of a table that has been read.
-func (t *tableReader) warnOfSheet() {
-	if t.sheet == nil {
-		return
-	}
+func (s *sheetSource) review(h *tableHeader, data *rowLines, log *tableLog) {
 	used := map[int]bool{}
-	for _, c := range t.columns {
+	for _, c := range h.columns {
 		if c.at >= 0 {
-			used[t.sheet.Column(c.at)] = true
+			used[s.sheet.Column(c.at)] = true
 		}
 	}
-	r := sheetReview{Sheet: t.sheet.Sheet, header: t.header.cells[0].Line, path: t.path, to: t.problems}
-	r.isRead = func(c workbook.Cell) bool { return used[c.Column()] && t.lines.has(c.Row()) }
+	r := sheetReview{Sheet: s.sheet, header: h.cells[0].Line, path: log.path, to: log.problems}
+	r.isRead = func(c workbook.Cell) bool { return used[c.Column()] && data.has(c.Row()) }
 	r.wouldRead = func(heading string) bool {
-		return !strings.HasPrefix(heading, notesPrefix) && slices.ContainsFunc(t.columns, func(c *column) bool {
-			found, _, _ := t.header.headings(c.field, []cell{{Text: heading}})
+		return !strings.HasPrefix(heading, notesPrefix) && slices.ContainsFunc(h.columns, func(c *column) bool {
+			found, _, _ := h.headings(c.field, []cell{{Text: heading}})
 			return c.at < 0 && (len(found) > 0 || c.resembles(heading))
 		})
 	}

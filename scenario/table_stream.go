@@ -149,30 +149,38 @@ func (b *streamBuilder) finish() reflect.Value {
 	return rows.Elem()
 }
 
-// check is read for a streamed table. The fault is one that keeps the text from being read.
-func (t *tableReader) check(file *io.SectionReader, to *streamBuilder) *fault {
-	if f := t.openStream(file); f != nil {
-		return f
+// check is read for a streamed table. The error is one that keeps the text from being read.
+func (t *tableReader) check(file *io.SectionReader, to *streamBuilder) *csvtext.Error {
+	text, err := t.openStream(file)
+	if err != nil {
+		return err
 	}
-	if t.readHeader(csvtext.Scanner{More: t.stream.from(0)}) {
-		t.findDates()
+	if t.readHeader(text, csvtext.Scanner{More: text.stream.from(0)}) {
+		t.settleDates()
 		t.findSuspects()
 		t.readRows(to.table.row, endOfTable, to.add)
 		t.finish()
 	}
-	return t.stream.failure
+	switch failure := text.stream.failure; {
+	case failure == nil:
+		return nil
+	case text.source.facts().byRow:
+		return &csvtext.Error{Flaw: failure}
+	default:
+		return atFirstLine(failure)
+	}
 }
 
 // findSuspects finds the values of key columns that may occur twice, so that unique has to remember
 // only those.
 func (t *tableReader) findSuspects() {
-	for _, c := range t.columns {
+	for _, c := range t.header.columns {
 		if !c.key {
 			continue
 		}
 		var hashes keyHashes
-		for row := range t.rows {
-			if v, f := t.value(c, c.in(row).Text); f == nil && v.IsValid() {
+		for row := range t.body.rows {
+			if v, f := t.cells.value(c, c.in(row).Text); f == nil && v.IsValid() {
 				hashes.add(v)
 			}
 		}
@@ -235,7 +243,7 @@ func (s *streamedTable) Each(to any, yield func() bool) error {
 	}
 	row.SetZero()
 	if err := s.spool.each(s.reader.field.cellsOf(row), yield); err != nil {
-		return &streamError{s.reader.file, s.reader.path, ofMachine(faultf("set TMPDIR to a local directory",
+		return &streamError{s.reader.log.file(), s.reader.log.path, ofMachine(faultf("set TMPDIR to a local directory",
 			"the temporary copy of its rows cannot be read: %s", reason(err)))}
 	}
 	return nil
@@ -243,17 +251,19 @@ func (s *streamedTable) Each(to any, yield func() bool) error {
 
 // parseAgain is Each without a spool.
 func (s *streamedTable) parseAgain(value reflect.Value, yield func() bool) error {
-	t := *s.reader
-	calendar := s.calendar
-	t.stream, t.calendar = &textStream{file: t.stream.file, begin: t.stream.begin}, &calendar
-	for row := range t.dataRows {
-		if t.stream.failure != nil {
+	t := s.reader
+	body := t.body.under(t.header)
+	body.stream = &textStream{file: t.body.stream.file, begin: t.body.stream.begin}
+	cells := t.cells.copyFor(body)
+	cells.calendar = new(s.calendar)
+	for row := range body.dataRows(&t.lines) {
+		if body.stream.failure != nil {
 			break
 		}
 		value.SetZero()
-		for _, c := range t.columns {
+		for _, c := range t.header.columns {
 			// These very bytes have been read without a fault.
-			if v, _ := t.value(c, c.in(row).Text); v.IsValid() {
+			if v, _ := cells.value(c, c.in(row).Text); v.IsValid() {
 				value.FieldByIndex(c.path).Set(v)
 			}
 			c.setPresence(value, c.in(row).Text)
@@ -262,8 +272,8 @@ func (s *streamedTable) parseAgain(value reflect.Value, yield func() bool) error
 			return nil
 		}
 	}
-	if t.stream.failure != nil {
-		return &streamError{t.file, t.path, t.stream.failure}
+	if body.stream.failure != nil {
+		return &streamError{t.log.file(), t.log.path, body.stream.failure}
 	}
 	return nil
 }

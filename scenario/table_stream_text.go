@@ -26,46 +26,59 @@ type textStream struct {
 	parquet *parquettext.Table
 }
 
-// openStream makes t read a file piece by piece.
-func (t *tableReader) openStream(file *io.SectionReader) (f *fault) {
-	if workbook.Is(t.file, file) {
-		return t.openSheetStream(file)
-	}
+// openStream is readText for a file that is read piece by piece.
+func (t *tableReader) openStream(file *io.SectionReader) (tableText, *csvtext.Error) {
 	limit := int64(maxTable)
 	if t.field.streamed {
 		limit = maxStreamed
 	}
-	t.stream, f = t.openText(file, limit)
-	return f
+	switch name := t.log.file(); {
+	case workbook.Is(name, file):
+		return streamSheet(name, file)
+	case parquettext.IsParquet(file):
+		return streamParquet(name, file, limit)
+	default:
+		return streamCSV(name, file, limit, t.isSpared)
+	}
 }
 
-// openText returns the text of a CSV or Parquet file.
-func (t *tableReader) openText(file *io.SectionReader, limit int64) (*textStream, *fault) {
-	if parquettext.IsParquet(file) {
-		table, f := t.openParquet(file, limit)
-		if f != nil {
-			return nil, orFileFault(file, f)
-		}
-		begin := func() nextPiece { return table.Pieces() }
-		return &textStream{file: file, begin: begin, parquet: table}, nil
+// streamSheet holds the sheet in memory, even for a streamed table.
+func streamSheet(name string, file *io.SectionReader) (tableText, *csvtext.Error) {
+	text, err := openSheet(name, file)
+	whole := func() ([]byte, bool, *fault) { return []byte(text.whole), false, nil }
+	return tableText{source: text.source, stream: &textStream{file: file, begin: func() nextPiece { return whole }}}, err
+}
+
+func streamParquet(name string, file *io.SectionReader, limit int64) (tableText, *csvtext.Error) {
+	table, f := parquettext.Open(file, limit)
+	if f != nil {
+		return tableText{}, &csvtext.Error{Flaw: orFileFault(file, f)}
 	}
+	begin := func() nextPiece { return table.Pieces() }
+	return tableText{source: newParquetSource(name, table), stream: &textStream{file: file, begin: begin, parquet: table}}, nil
+}
+
+func streamCSV(name string, file *io.SectionReader, limit int64, isSpared bool) (tableText, *csvtext.Error) {
 	if isGzippedParquet(file) {
-		return nil, faultf("unpack it: Parquet compresses its own pages", "a gzipped Parquet file cannot be streamed")
+		return tableText{}, atFirstLine(
+			faultf("unpack it: Parquet compresses its own pages", "a gzipped Parquet file cannot be streamed"))
 	}
 	text, err := textfile.NewStream(file, limit)
-	if _, isMisencoded := errors.AsType[*textfile.EncodingError](err); isMisencoded && t.isSpared {
+	if _, isMisencoded := errors.AsType[*textfile.EncodingError](err); isMisencoded && isSpared {
 		text, err = migrateStream(file, limit)
 	}
-	if err != nil {
-		return nil, orFileFault(file, t.decodingFault(err))
+	if failure := decodingError(err); failure != nil {
+		failure.Flaw = orFileFault(file, failure.Flaw)
+		return tableText{}, failure
 	}
-	return &textStream{file: file, begin: func() nextPiece {
+	begin := func() nextPiece {
 		next := text.Pieces()
 		return func() ([]byte, bool, *fault) {
 			piece, err := next()
 			return piece, err == nil, textFault(err)
 		}
-	}}, nil
+	}
+	return tableText{source: newCSVSource(name), stream: &textStream{file: file, begin: begin}}, nil
 }
 
 func isGzippedParquet(file *io.SectionReader) bool {
@@ -75,25 +88,6 @@ func isGzippedParquet(file *io.SectionReader) bool {
 	}
 	head, _ := io.ReadAll(io.LimitReader(z, 16)) // Reading it as text reports an error.
 	return parquettext.IsParquet(inMemory(head))
-}
-
-// decodingFault is textFault for the first reading of the text. It notes where bytes are not UTF-8.
-func (t *tableReader) decodingFault(err error) *fault {
-	e, isMisencoded := errors.AsType[*textfile.EncodingError](err)
-	if !isMisencoded {
-		return textFault(err)
-	}
-	t.misencoded = e
-	help := `in a spreadsheet, choose "CSV UTF-8", or name the workbook itself`
-	return &fault{Text: e.Problem(), Help: e.Remedy() + "; " + help, SparesStored: true}
-}
-
-// textPosition returns the line and column of a fault that keeps the text from being read.
-func (t *tableReader) textPosition() (line, column int) {
-	if t.misencoded != nil {
-		return t.misencoded.Line, t.misencoded.Column
-	}
-	return t.scanner.FirstLine(), 1
 }
 
 func textFault(err error) *fault {

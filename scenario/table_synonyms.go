@@ -6,8 +6,8 @@ import (
 	"unicode"
 )
 
-// This file pairs a table's own headings and values with the model's, where they are equal or listed
-// as synonyms. A pair is only ever proposed.
+// This file pairs a table's own headings and values with the model's, where they are equal or
+// listed as synonyms. A pair is only ever proposed.
 
 // synonyms holds groups of words that tables use for the same thing. The words are in lower case,
 // with spaces between them.
@@ -91,56 +91,6 @@ func (f *field) isMeantBy(heading string) bool {
 // isRequired reports whether a table must have the column.
 func (f *field) isRequired() bool { return !f.optional || f.required }
 
-// meantColumns returns, for each cell of the header, the missing column of which it is a synonym,
-// or nil. A heading or a column that has several partners gets none.
-func (t *tableReader) meantColumns() []*column {
-	meant := make([]*column, len(t.header.cells))
-	missing := t.missingColumns()
-	if len(missing) == 0 {
-		return meant
-	}
-	partners := map[string]int{}
-	for i, h := range t.header.cells {
-		if !t.isForeign(i) {
-			continue
-		}
-		var fitting []*column
-		for _, c := range missing {
-			if c.isMeantBy(h.Text) {
-				fitting = append(fitting, c)
-				partners[c.name]++
-			}
-		}
-		if len(fitting) == 1 {
-			meant[i] = fitting[0]
-		}
-	}
-	for i, c := range meant {
-		if c != nil && partners[c.name] > 1 {
-			meant[i] = nil
-		}
-	}
-	return meant
-}
-
-// isForeign reports whether heading i is spare, and neither notes nor the name of a column for which
-// the user has chosen another heading.
-func (t *tableReader) isForeign(i int) bool {
-	heading := t.header.cells[i].Text
-	return t.isSpare(i) && !strings.HasPrefix(heading, notesPrefix) && t.columnNamed(heading) == nil
-}
-
-// missingColumns returns the columns that the table lacks and a mapping can supply, one of each name.
-func (t *tableReader) missingColumns() (missing []*column) {
-	for _, c := range t.columns {
-		isTwin := func(other *column) bool { return other.name == c.name }
-		if c.at < 0 && c.heading == "" && !slices.ContainsFunc(missing, isTwin) {
-			missing = append(missing, c)
-		}
-	}
-	return missing
-}
-
 // toFillIn stands in a proposal for a value that the user has to fill in.
 const toFillIn = "?"
 
@@ -149,34 +99,26 @@ func meansNothing(text string) bool {
 	return strings.Trim(text, "-–—") == "" || isMissingMarker(text)
 }
 
-// choicesOf returns the values that a column allows, or nil if it is not limited to a few.
-func (t *tableReader) choicesOf(f *field) []string {
+// choices returns the values that a column allows, or nil if it is not limited to a few.
+func (f *field) choices() []string {
 	switch {
 	case f.kind == boolField:
 		return []string{"true", "false"}
 	case len(f.enum) > 0:
 		return f.enum
 	}
-	return t.choices[f.name]
-}
-
-func (t *tableReader) addChoices(column string, choices ...string) {
-	for _, choice := range choices {
-		if !slices.Contains(t.choices[column], choice) {
-			t.choices[column] = append(t.choices[column], choice)
-		}
-	}
+	return f.checkedChoices
 }
 
 // meantValue returns the choice of which a text is a synonym, "" for an empty cell, or toFillIn.
-func (t *tableReader) meantValue(f *field, text string) string {
+func (f *field) meantValue(text string) string {
 	if f.optional && meansNothing(text) {
 		return ""
 	}
 	if f.kind == boolField {
 		return meantTruth(f, text)
 	}
-	fitting := slices.DeleteFunc(slices.Clone(t.choicesOf(f)), func(choice string) bool {
+	fitting := slices.DeleteFunc(slices.Clone(f.choices()), func(choice string) bool {
 		return !f.synonyms.same(choice, text) && !f.synonyms.match(choice, strings.ToLower(text))
 	})
 	if len(fitting) != 1 {

@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -132,52 +131,4 @@ func (f *field) namedPeriods() (periods []string) {
 		_, periods = ratePeriods(f.name)
 	}
 	return periods
-}
-
-// setMappedUnit sets the unit of a column from its heading h and from the unit that the mapping
-// gives, if any. The mapping overrules only brackets that hold no known unit.
-func (t *tableReader) setMappedUnit(c *column, h cell, given string) {
-	if !c.numeric() {
-		return
-	}
-	unit, isSure := c.unitIn(h.Text)
-	given = c.rateUnit(given)
-	own, known := c.headingUnit(unit)
-	other, _ := c.headingUnit(given)
-	e := t.header.renamings[c.at].entry
-	switch {
-	case given != "" && known && isSure && own != other && !c.isNamedRate(unit):
-		t.mappingProblem(e.Value.At, headingsKey,
-			faultf("leave the unit out here, since the values are converted",
-				"the heading %s has the unit %s, not %s", quote(h.Text), own.Name, given))
-	case given == noUnit && c.measure.Name == "":
-	case given != "":
-		if !c.takeUnit(given) {
-			t.mappingProblem(e.Value.At, headingsKey,
-				faultf(c.cellHelp(), "%s cannot be converted to the unit of %q", quote(given), c.name))
-		}
-	case !c.takeUnit(unit):
-		help := c.cellHelp()
-		if !known || c.namedPeriods() != nil {
-			help = t.unknownUnitHelp(c, unit)
-		}
-		t.mappingProblem(e.Value.At, headingsKey, faultf(help,
-			"the heading %s specifies the unit %s, which cannot be converted to the unit of %q",
-			quote(h.Text), quote(unit), c.name))
-	}
-}
-
-// unknownUnitHelp shows no unit to copy, since that would relabel the numbers and not convert them.
-func (t *tableReader) unknownUnitHelp(c *column, unit string) string {
-	for _, other := range t.columns {
-		if other.isNamedRate(unit) {
-			return fmt.Sprintf("did you mean the column %q?", other.name)
-		}
-	}
-	target := cmp.Or(c.measure.Name, "plain numbers")
-	if periods := c.namedPeriods(); periods != nil {
-		target = "1/" + strings.Join(periods, "/")
-	}
-	return fmt.Sprintf("convert its numbers to %s in the table; if the brackets hold no unit, write "+
-		"the unit of the numbers here, as \"%s (UNIT)\"", target, c.name)
 }

@@ -5,88 +5,175 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/base/wording"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 
-// Several tables may each take some columns of one file. Each is read by itself, and warns of all
-// the columns that it leaves. Once all are read, the columns of the others are taken out of that
-// warning.
-
-// columnUse tells which columns of its file a table reads. The fields are exported because
-// ParsedTables passes them to other processes.
-type columnUse struct {
-	Read []headingCell
-	// Warning lists the columns in Unused. It is zero if the table has given no such warning.
-	Warning placedWarning
-	Unused  []unusedColumn
+// unusedReview reports the columns of a table and the parts of its mapping that have no effect.
+type unusedReview struct {
+	header    *tableHeader
+	body      *tableBody
+	times     *tableTimes
+	proposals *proposer
+	log       *tableLog
 }
 
-// headingCell is where a heading stands in its file.
-type headingCell struct{ Line, Column int }
-
-type unusedColumn struct {
-	Heading headingCell
-	// Name is as in the warning.
-	Name string
+// review refuses the unused columns whose values would be lost, and warns of the others.
+func (r *unusedReview) review(unused []int) columnUse {
+	return r.warnOfColumns(r.refuseLostNumbers(r.times.refuseSplitTimes(unused)))
 }
 
-func (t *tableReader) headingCell(i int) headingCell {
-	at := t.place(t.header.cells[i].Line, max(t.header.cells[i].Column, 1))
-	return headingCell{at.Line, at.Column}
-}
-
-// readHeadings returns the headings of the columns that the table reads.
-func (t *tableReader) readHeadings() (read []headingCell) {
-	for i := range t.header.cells {
-		if t.columnAt(i) != nil {
-			read = append(read, t.headingCell(i))
+// warnOfMapping warns of the parts of the mapping that have had no effect. The warnings are at
+// places in the table, since they are cached with it.
+func (r *unusedReview) warnOfMapping() {
+	for i, mapped := range r.header.renamings {
+		if mapped.entry != nil && r.header.columnAt(i) == nil && !r.times.refuseSplitTime(i) {
+			r.log.warn(warning.UnknownName, r.header.cells[i], "",
+				faultf(choiceHelp(mapped.entry.Value.Text, "columns", r.header.columnNames()),
+					"the column %s is not used, because it is mapped to the unknown column %s",
+					quote(r.header.cells[i].Text), quote(mapped.entry.Value.Text)))
 		}
 	}
-	return read
-}
-
-func unusedText(columns []unusedColumn) string {
-	if len(columns) == 1 {
-		return fmt.Sprintf("the column %s is not used", columns[0].Name)
-	}
-	var names []string
-	for _, c := range columns {
-		names = append(names, c.Name)
-	}
-	return fmt.Sprintf("the columns %s are not used", strings.Join(wording.Abridge(names, maxNamedColumns), ", "))
-}
-
-// withoutReadColumns returns warnings in which no column is called unused that one of the tables
-// reads.
-func withoutReadColumns(warnings []placedWarning, tables []*tableFile) (kept []placedWarning) {
-	type heading struct {
-		file string
-		headingCell
-	}
-	// The file of a warning does not identify it, since a cached table may have had another name.
-	type subject struct{ field, text string }
-	isRead := map[heading]bool{}
-	warnedBy := map[subject]*tableFile{}
-	for _, t := range tables {
-		for _, at := range t.use.Read {
-			isRead[heading{t.path, at}] = true
-		}
-		if t.use.Unused != nil {
-			warnedBy[subject{t.use.Warning.Field, t.use.Warning.Text}] = t
+	for _, n := range r.header.mapping.ignored() {
+		if !slices.Contains(r.header.renamings, renaming{ignoredBy: n}) && r.header.index(n.Text) < 0 {
+			r.log.warn(warning.UnknownName, r.header.cells[0], "", faultf(r.header.nearHeading(n.Text)+r.header.help(),
+				"%s lists %s, which is not a heading", r.header.mapping.path(ignoreKey), quote(n.Text)))
 		}
 	}
-	for _, w := range warnings {
-		if t := warnedBy[subject{w.Field, w.Text}]; t != nil {
-			unused := slices.DeleteFunc(slices.Clone(t.use.Unused),
-				func(c unusedColumn) bool { return isRead[heading{t.path, c.Heading}] })
-			if len(unused) == 0 {
-				continue
+	for _, e := range r.header.mapping.entries(valuesKey) {
+		if r.header.translatedColumn(e.Key) == nil {
+			r.log.warn(warning.UnknownName, r.header.cells[0], "",
+				faultf(choiceHelp(e.Key, "columns", r.header.namesOfFound()),
+					"%s lists %s, but no such column is read", r.header.mapping.path(valuesKey), quote(e.Key)))
+		}
+	}
+}
+
+// refuseLostNumbers refuses each unused column of numbers that could be a column which the table
+// lacks, since the model would use a default in their place. It returns the other unused columns.
+func (r *unusedReview) refuseLostNumbers(unused []int) []int {
+	if r.header.purpose == ofRecording {
+		return unused // A receiver writes many numbers, whatever the model needs.
+	}
+	if !slices.ContainsFunc(r.header.columns, func(c *column) bool { return c.at < 0 }) {
+		return unused
+	}
+	firsts := r.body.firstTexts(unused)
+	return slices.DeleteFunc(unused, func(i int) bool {
+		h := r.header.cells[i]
+		if h.Text == "" || hasWord(h.Text, "id", "index") {
+			return false
+		}
+		var fitting []string
+		for _, c := range r.header.columns {
+			if c.at < 0 && c.couldBe(h.Text, firsts[i]) && !slices.Contains(fitting, c.name) {
+				fitting = append(fitting, c.name)
 			}
-			w.Text = oneLine(unusedText(unused))
-			w.Line = unused[0].Heading.Line
-			w.Column = unused[0].Heading.Column
 		}
-		kept = append(kept, w)
+		if fitting == nil {
+			return false
+		}
+		meant := "COLUMN"
+		if len(fitting) == 1 {
+			meant = fitting[0]
+		}
+		pair := fmt.Sprintf("{%s: %s}", yamltree.Quote(h.Text), meant)
+		help := "to read it, rename it or " + r.header.mapping.addHelp(headingsKey, pair) + "; " + r.header.notesHelp(i)
+		r.log.warn(warning.Refused, h, "", faultf(help,
+			"the column %s is not used, but has numbers that would suit a column which is missing: %s",
+			quote(h.Text), strings.Join(fitting, ", ")))
+		return true
+	})
+}
+
+// couldBe reports whether a column with a heading and a first cell has numbers of f's dimension.
+func (f *field) couldBe(heading, first string) bool {
+	isSeldom := f.tag.Get("standard") == "yes" || f.tag.Get("rare") == "yes"
+	n := cellNumeral(first)
+	if !f.numeric() || isSeldom || n.Body == "" {
+		return false
 	}
-	return kept
+	unit, _ := f.unitIn(heading)
+	if unit != "" {
+		return (&column{field: f}).takeUnit(unit) && n.Rest == ""
+	}
+	if list := words(heading); len(list) > 1 && n.Rest == "" {
+		if _, isUnit := quantity.SpelledUnit(list[len(list)-1]); isUnit {
+			return false // It is of another dimension.
+		}
+	}
+	_, fault := f.parse(first, false)
+	return fault == nil && (n.Rest != "" || f.measure.Name == "")
+}
+
+// warnOfColumns warns of unused columns. Each one that resembles a missing column gets its own
+// warning, and the rest share one.
+func (r *unusedReview) warnOfColumns(unused []int) (use columnUse) {
+	if len(unused) == 0 {
+		return use
+	}
+	var missing []string
+	meant := r.header.meantColumns()
+	for _, c := range r.header.columns {
+		if c.at >= 0 || r.header.purpose == ofPoints {
+			continue
+		}
+		k := slices.IndexFunc(unused, func(i int) bool { return meant[i] == c })
+		if k < 0 {
+			k = slices.IndexFunc(unused, func(i int) bool {
+				return meant[i] == nil && c.resembles(r.header.cells[i].Text)
+			})
+		}
+		if k < 0 {
+			if r.header.purpose != ofRecording || !c.isAltitude() { // Ships and cars have none.
+				missing = append(missing, c.name)
+			}
+			continue
+		}
+		h := r.header.cells[unused[k]]
+		f := faultf(fmt.Sprintf("did you mean %q? without that column, its default is used", c.name),
+			"the column %s is not used", quote(h.Text))
+		if meant[unused[k]] != nil {
+			f = r.proposals.withProposal(f)
+		}
+		r.log.warn(warning.UnknownName, h, "", f)
+		unused = slices.Delete(unused, k, k+1)
+	}
+	if len(unused) == 0 {
+		return use
+	}
+	var columns []unusedColumn
+	for _, i := range unused {
+		name := quote(r.header.cells[i].Text)
+		if r.header.cells[i].Text == "" {
+			name = r.header.source.stored(i).label + " (no heading)"
+		}
+		columns = append(columns, unusedColumn{r.header.headingCell(i), name})
+	}
+	help := "begin a heading with " + notesPrefix + " to keep its column as notes"
+	if r.header.mapping.written != nil {
+		help += ", or list it under " + r.header.mapping.path(ignoreKey)
+	}
+	if r.header.purpose == ofPoints {
+		help = choiceHelp(r.header.cells[unused[0]].Text, "headings", fieldNames(r.header.fields)) + "; " + help
+	} else if len(missing) > 0 {
+		help = "optional columns that are missing and use their defaults: " + strings.Join(missing, ", ") + "; " + help
+	}
+	f := faultf(help, "%s", unusedText(columns))
+	if r.header.purpose == ofPoints {
+		f = r.proposals.withProposal(f)
+	}
+	code := warning.UnusedInput
+	mayBeMeant := func(c *column) bool {
+		return slices.ContainsFunc(unused, func(i int) bool { return r.header.isForeign(i) && c.isMeantBy(r.header.cells[i].Text) })
+	}
+	if slices.ContainsFunc(r.header.missingColumns(), mayBeMeant) {
+		code = warning.UnknownName // It fits several missing columns, so none was proposed.
+	}
+	r.log.warn(code, r.header.cells[unused[0]], "", f)
+	if code == warning.UnusedInput {
+		use = columnUse{Warning: *r.log.lastWarning(), Unused: columns}
+	}
+	return use
 }

@@ -20,7 +20,7 @@ func (t *tableReader) readVerbatim() reflect.Value {
 	rows := reflect.MakeSlice(t.field.typ, 0, 0)
 	data, f := readWhole(t.input, maxTable, tooLargeTable())
 	if f != nil {
-		t.problem(1, 1, "", f)
+		t.log.problem(1, 1, "", f)
 		return rows
 	}
 	s := csvtext.NewScanner(strings.TrimPrefix(string(data), "\ufeff"), ',', csvtext.Strict)
@@ -46,7 +46,7 @@ func (t *tableReader) readVerbatim() reflect.Value {
 		}
 	}
 	if err != nil {
-		t.problem(err.Line, err.Column, "", err.Flaw)
+		t.log.problem(err.Line, err.Column, "", err.Flaw)
 	}
 	return rows
 }
@@ -67,7 +67,7 @@ func (t *tableReader) verbatimRow(record []cell, at []int, line int) reflect.Val
 			continue
 		}
 		if v, fault := c.parse(text, true); fault != nil {
-			t.problem(line, 1, c.name, fault)
+			t.log.problem(line, 1, c.name, fault)
 		} else {
 			row.FieldByIndex(c.path).Set(v)
 		}
