@@ -9,6 +9,7 @@
 //	}
 //
 // Positions are converted to the space that the sim.Builder has at the time: longitudes and
-// latitudes of WGS 84 on the earth, and metres otherwise. Warnings about a file reach the user.
+// latitudes of WGS 84 on the earth, and metres otherwise. On a plane, features and heights all get
+// the coordinates of the first such file. Warnings about a file reach the user.
 // docs/reference/geography.md describes the formats and coordinate systems.
 package geo

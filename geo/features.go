@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/formats/crs"
 	"github.com/simnode/simnode/internal/formats/sidefiles"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/sim"
@@ -60,6 +62,7 @@ func choose(
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", file.Name, err)
 	}
+	content = content.Moved(ontoPlane(b, content.Conversion))
 	meets := func(f *geodata.Feature) bool {
 		fails := func(w Where) bool { return !f.Has(w.Key, w.Values...) }
 		return !slices.ContainsFunc(conditions, fails)
@@ -81,6 +84,15 @@ func choose(
 	warnOf(b, file, content.Warnings)
 	warnWithoutSpace(b, file)
 	return chosen, nil
+}
+
+// ontoPlane returns the conversion that moves a file onto the plane of the model's first map, or nil.
+func ontoPlane(b *sim.Builder, c *crs.Conversion) *crs.Conversion {
+	move := c.Onto(b.SharedPlane(c))
+	if move != nil || c.IsFromProjection() {
+		b.Uses(feature.ProjectedMap)
+	}
+	return move
 }
 
 func warnWithoutSpace(b *sim.Builder, file sim.File) {

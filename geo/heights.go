@@ -3,13 +3,15 @@ package geo
 import (
 	"fmt"
 
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/geo/geodata"
+	"github.com/simnode/simnode/internal/geo/voids"
 	"github.com/simnode/simnode/sim"
 )
 
 // Heights is a terrain grid. The height is interpolated bilinearly between the centres of cells.
-// The ground is at sea level outside the grid and in cells without data. Handlers may share a
-// Heights.
+// The ground is at sea level outside the grid. Cells without data are filled from the ground around
+// them, unless they are the sea. Handlers may share a Heights.
 type Heights struct{ grid *geodata.Grid }
 
 // ReadHeights reads a GeoTIFF file, an SRTM tile or an ESRI ASCII grid. The live view takes its
@@ -19,6 +21,7 @@ func ReadHeights(b *sim.Builder, file sim.File) (Heights, error) {
 	if err != nil {
 		return Heights{}, fmt.Errorf("%s: %w", file.Name, err)
 	}
+	grid = grid.Moved(ontoPlane(b, grid.Conversion))
 	warnOf(b, file, grid.Warnings)
 	warnWithoutSpace(b, file)
 	return HeightsOf(b, grid), nil
@@ -27,6 +30,9 @@ func ReadHeights(b *sim.Builder, file sim.File) (Heights, error) {
 // HeightsOf is ReadHeights for a grid that package platform has read from a scenario's file.
 func HeightsOf(b *sim.Builder, grid *geodata.Grid) Heights {
 	grid.Draw(b)
+	if grid.Voids != (voids.Report{}) {
+		b.Uses(feature.Voids)
+	}
 	return Heights{grid}
 }
 

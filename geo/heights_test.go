@@ -11,6 +11,44 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
+// The two files have their centres in different zones of UTM.
+func TestTheFilesOfAModelShareOnePlane(t *testing.T) {
+	type params struct {
+		Hut    sim.File `geo:"yes"`
+		Ground sim.File `geo:"yes"`
+	}
+	var height float64
+	model := sim.Define(sim.Model{Name: "hut", Version: 1}, func(b *sim.Builder, p *params) error {
+		huts, err := geo.ReadFeatures(b, p.Hut)
+		if err != nil {
+			return err
+		}
+		sim.Add(sim.DefineKind[sim.None](b, "post", "stands"), sim.Vec{}, sim.None{})
+		ground, err := geo.ReadHeights(b, p.Ground)
+		if err == nil {
+			height = ground.At(huts[0].Points[0])
+		}
+		return err
+	})
+	dir := t.TempDir()
+	for name, text := range map[string]string{
+		"s.yaml":   "model: hut\nend: 1 s\nparams: {hut: hut.gpx, ground: hill.asc}",
+		"hut.gpx":  `<gpx><wpt lat="50" lon="11.99"/></gpx>`,
+		"hill.asc": "ncols 3 nrows 1 xllcenter 11.99 yllcenter 50 cellsize 0.1\n80 0 0",
+		"hill.prj": "EPSG:4326",
+	} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if _, err := scenario.Pack(filepath.Join(dir, "s.yaml"), scenario.Options{Models: []sim.Model{model}}); err != nil {
+		t.Fatal(err)
+	}
+	if math.Abs(height-80) > 1e-3 {
+		t.Errorf("the hut stands at %v m, want 80 m", height)
+	}
+}
+
 func TestHeightsComeInTheSpaceOfTheRun(t *testing.T) {
 	type params struct {
 		Ground sim.File `geo:"yes"`

@@ -5,6 +5,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
@@ -25,6 +26,9 @@ type compilation struct {
 	builder *sim.Builder
 	// extent holds every position that the scenario has.
 	extent extent
+	// startsAtOrigin is set if platforms are at the origin of a plane only for lack of a position.
+	startsAtOrigin bool
+	atlas          *atlas
 	// analysis is nil unless the editor asks for one.
 	analysis *analysis.Analysis
 	// refs is nil unless that analysis is to have references.
@@ -95,12 +99,13 @@ func newCompiler(b *sim.Builder, doc *scenario.Document, catalogue []Part) *comp
 		world:   w,
 		builder: b,
 	}
+	base.atlas = newAtlas(base)
 	c := &compiler{
 		compilation:  base,
 		catalogue:    catalogue,
 		hasEnd:       b.PeekEnd() != sim.Never,
 		records:      newRecords(),
-		files:        &geoFiles{compilation: base},
+		files:        &geoFiles{compilation: base, moved: map[*geodata.File]*geodata.File{}},
 		messages:     &messageTypes{compilation: base, sentByParts: map[*MessageType]bool{}},
 		definitions:  &definitions{source: base.source},
 		outputs:      &outputs{compilation: base},
@@ -139,6 +144,10 @@ func (c *compiler) compile() (*World, error) {
 	}
 	c.limits.readLookahead()
 	c.assemble()
+	if !c.atlas.settle() {
+		return nil, errReported
+	}
+	c.atlas.review()
 	c.readStreams()
 	results := c.outputs.readResults()
 	c.defineKinds()

@@ -36,6 +36,9 @@ func (pr *placeReader) layOutShape(
 	if listsPositions && len(handles) < len(e.Value.Items()) {
 		return // a position has a problem, so the handles would not match the list
 	}
+	if pr.world.written != nil {
+		handles = nil // A handle that is dragged would write the coordinates of the plane.
+	}
 	shape := analysis.Shape{
 		Section:  section,
 		Name:     e.Key,

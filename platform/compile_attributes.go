@@ -160,7 +160,7 @@ func (l *attributeList) addValues(name string, e *script.Expr, has func(*core) b
 		l.withhold(name, "it is a position: read its coordinates, such as "+name+"."+w.axisNames()[0])
 		for axis, coordinate := range w.axisNames() {
 			l.add(name+"."+coordinate, l.template.scope().coordinate(e, axis), has)
-			if l.template.compiler.ownPositions[e] {
+			if l.template.compiler.ownPositions[e] && !w.isConverted(axis) {
 				l.list[len(l.list)-1].Crossing = w.ownCrossing(axis)
 			}
 		}

@@ -11,7 +11,6 @@ import (
 	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/base/warning"
-	"github.com/simnode/simnode/internal/formats/crs"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -19,11 +18,11 @@ import (
 
 // This file reads the geographic files that a scenario names.
 
-// geoFiles reads features, heights and road networks. It remembers the files that it has read, to
-// give each note once and to warn of coordinate systems that differ.
+// geoFiles reads features, heights and road networks. It tells the atlas of each map.
 type geoFiles struct {
 	*compilation
-	placed []placedFile
+	// moved holds each file of features as it lies on the plane, by the file as it was read.
+	moved map[*geodata.File]*geodata.File
 	// networks holds the road networks whose notes have been given.
 	networks []*geo.Streets
 }
@@ -56,8 +55,14 @@ func readFor[T, S any](
 	return file.content, ok && gf.accepted(node, file.err)
 }
 
-func (gf *geoFiles) parseFeatures(data []byte, earth bool) (*geodata.File, error) {
-	return geodata.Read(data, earth)
+// readFeatures returns the features of a file, in the coordinates of the space.
+func (gf *geoFiles) readFeatures(node scenario.Node) (*geodata.File, bool) {
+	f, ok := readGeographic(gf, node, geodata.Read)
+	if ok && gf.moved[f] == nil {
+		m := &mapFile{at: gf.source.resolved(node), conversion: f.Conversion, bounds: f.Bounds}
+		gf.moved[f] = f.Moved(gf.atlas.add(m))
+	}
+	return gf.moved[f], ok
 }
 
 // accepted returns true if err is nil. It reports a geodata.Problem as an error in the file.
@@ -70,33 +75,10 @@ func (gf *geoFiles) accepted(file scenario.Node, err error) bool {
 
 func (gf *geoFiles) warn(code string, file scenario.Node, warnings ...*geodata.Problem) {
 	for _, p := range warnings {
-		gf.source.resolved(file).Warn(p.Code(code), p.Help, "%s", gf.inFile(file, p))
+		if !gf.atlas.tellsOf(p) {
+			gf.source.resolved(file).Warn(p.Code(code), p.Help, "%s", gf.inFile(file, p))
+		}
 	}
-}
-
-// placedFile is a geographic file, and how its coordinates were brought into the space.
-type placedFile struct {
-	name       string
-	conversion *crs.Conversion
-}
-
-// noteSystem says once how a file was converted, and warns if it does not fit the files before it.
-func (gf *geoFiles) noteSystem(file scenario.Node, c *crs.Conversion) {
-	name := gf.source.resolved(file).Text()
-	if c == nil || slices.ContainsFunc(gf.placed, func(f placedFile) bool { return f.name == name }) {
-		return
-	}
-	if c.Note != "" {
-		gf.doc.Note("%s: %s", name, c.Note)
-	}
-	i := slices.IndexFunc(gf.placed, func(f placedFile) bool { return !c.Agrees(f.conversion) })
-	if i >= 0 {
-		gf.source.resolved(file).Warn(warning.DoubtfulGeography,
-			"set space: {kind: earth}, or convert both to one system with ogr2ogr -t_srs or gdalwarp -t_srs",
-			"%s has coordinates in metres in %s, but %s has them in %s, so they do not line up", name, c.Plane,
-			gf.placed[i].name, gf.placed[i].conversion.Plane)
-	}
-	gf.placed = append(gf.placed, placedFile{name, c})
 }
 
 func (gf *geoFiles) inFile(file scenario.Node, p *geodata.Problem) string {
@@ -127,13 +109,12 @@ func (gf *geoFiles) features(
 			return file, nil
 		}
 	}
-	content, ok := readGeographic(gf, file, gf.parseFeatures)
+	content, ok := gf.readFeatures(file)
 	if !ok {
 		return file, nil
 	}
 	gf.builder.Uses(feature.Shapes)
 	gf.usesIf(content.IsOSM, feature.OpenStreetMap)
-	gf.noteSystem(file, content.Conversion)
 	wanted, where := node.Get("feature"), node.Get("where")
 	if !wanted.Written() && !where.Written() {
 		gf.warn(warning.DoubtfulGeography, file, content.Warnings...)
@@ -322,12 +303,9 @@ func (gf *geoFiles) readHeights(node scenario.Node) (Heights, bool) {
 	if grid.UsesPrj {
 		gf.doc.DependsOn(string(prj))
 	}
-	gf.noteSystem(node, grid.Conversion)
+	m := &mapFile{at: gf.source.resolved(node), conversion: grid.Conversion, bounds: grid.Bounds(), prj: prj}
+	grid = grid.Moved(gf.atlas.add(m))
+	m.terrain = grid
 	gf.warn(warning.DoubtfulGeography, node, grid.Warnings...)
-	if gf.extent.known && !grid.Meets(gf.extent.box) {
-		gf.source.resolved(node).Warn(warning.DoubtfulGeography,
-			"do both use the same coordinate system?",
-			"no platform, area or route of the scenario is on this grid")
-	}
 	return Heights{geo.HeightsOf(gf.builder, grid)}, true
 }

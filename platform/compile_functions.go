@@ -131,8 +131,14 @@ func (s *scope) point(c *script.Call) *script.Expr {
 	if c.Has(names[2]) {
 		axes[2] = c.Arg(names[2], metresType())
 	}
+	if axes[0].OK() && axes[1].OK() {
+		west, east := axes[0].Range()
+		south, north := axes[1].Range()
+		s.compiler.atlas.notePosition(sim.Vec{X: (west + east) / 2, Y: (south + north) / 2})
+	}
 	e := &script.Expr{Type: positionType(), Vec: func(f *script.Frame) sim.Vec {
-		return w.checked(c, f, sim.Vec{X: axes[0].Number(f), Y: axes[1].Number(f), Z: axes[2].Number(f)})
+		at := sim.Vec{X: axes[0].Number(f), Y: axes[1].Number(f), Z: axes[2].Number(f)}
+		return w.checked(c, f, w.fromWritten(at))
 	}}
 	return e.Within(axes[2].Range()).From(axes[:]...)
 }

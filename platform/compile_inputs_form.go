@@ -372,7 +372,7 @@ func (f *form) addPosition(a argument) {
 	f.store(a, func(to unsafe.Pointer, values []sim.InputValue) bool {
 		at, given, _ := position(values)
 		if given {
-			*(*sim.Vec)(to) = w.space.Wrap(at)
+			*(*sim.Vec)(to) = w.space.Wrap(w.fromWritten(at))
 		}
 		return given
 	})

@@ -45,11 +45,15 @@ func (pr *placeReader) setSpace() {
 		return
 	}
 	pr.fitsSpace = true
-	size := pr.extent.box.Max.Plus(pr.extent.box.Min.Times(-1))
+	all := pr.extent
+	if pr.startsAtOrigin {
+		all.extend(sim.Vec{})
+	}
+	size := all.box.Max.Plus(all.box.Min.Times(-1))
 	room := max(size.X, size.Y, 1000) / 20
 	pr.builder.SetSpace(sim.Space{Kind: sim.Plane, Dims: 3, Bounds: sim.Box{
-		Min: pr.extent.box.Min.Plus(sim.Vec{X: -room, Y: -room}),
-		Max: pr.extent.box.Max.Plus(sim.Vec{X: room, Y: room, Z: 1})}})
+		Min: all.box.Min.Plus(sim.Vec{X: -room, Y: -room}),
+		Max: all.box.Max.Plus(sim.Vec{X: room, Y: room, Z: 1})}})
 }
 
 // position implements World.Position.
@@ -170,7 +174,7 @@ func (pr *placeReader) addArea(name string, node scenario.Node) Area {
 		box := pr.readBox(node)
 		written = []sim.Vec{box.Min, box.Max}
 		if pr.doc.Problems() == before {
-			a = boxArea(w, box)
+			a, err = pr.writtenBox(box)
 			pr.handles = [][2]float64{{box.Min.X, box.Min.Y}, {box.Max.X, box.Max.Y}}
 		}
 	default:
@@ -191,6 +195,28 @@ func (pr *placeReader) addArea(name string, node scenario.Node) Area {
 	a.name = name
 	w.areas = append(w.areas, a)
 	return Area(len(w.areas))
+}
+
+// writtenBox returns the area of a box in the scenario's own coordinates. If those are converted,
+// the box lies aslant on the plane, and its sides bend a little.
+func (pr *placeReader) writtenBox(b sim.Box) (*area, error) {
+	const pieces = 16
+	w := pr.world
+	if !w.earth {
+		pr.atlas.notePosition(b.Min.Plus(b.Max).Times(0.5))
+	}
+	if w.written == nil {
+		return boxArea(w, b), nil
+	}
+	var ring []sim.Vec
+	corners := cornersOf(b)
+	for i, from := range corners {
+		side := minus(corners[(i+1)%len(corners)], from)
+		for piece := range pieces {
+			ring = append(ring, w.fromWritten(from.Plus(side.Times(float64(piece)/pieces))))
+		}
+	}
+	return polygonArea(w, ring)
 }
 
 func (pr *placeReader) readBox(node scenario.Node) sim.Box {

@@ -270,11 +270,12 @@ func (ros *roster) addBatch(b *batch) {
 		ros.names.expectNames(len(b.publics))
 	}
 	nameKey := b.node.Get("name")
-	lacksPlace := ros.lacksPlace(b)
+	hasPlace := b.givesPlace()
+	ros.startsAtOrigin = ros.startsAtOrigin || (!hasPlace && !w.earth && len(b.positions) > 0)
 	for i, at := range b.positions {
 		id := b.first + sim.EntityID(i)
 		public := b.publicOf(i)
-		if !lacksPlace {
+		if hasPlace {
 			ros.extent.extend(at)
 		}
 		if len(t.ids) < maxFew {

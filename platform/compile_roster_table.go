@@ -175,6 +175,21 @@ func (ros *roster) readPublics(b *batch, table scenario.Table, columns []column)
 // placeRows replaces the coordinates of a batch by those that its table gives.
 func (ros *roster) placeRows(b *batch, table scenario.Table) {
 	hasPlace := b.node.Get("in").Written() || b.node.Get("at").Written()
+	x, y := ros.world.axisNames()[0], ros.world.axisNames()[1]
+	// A row may give one coordinate, and take the other from its entry.
+	convertRows := func(convert func(sim.Vec) sim.Vec) {
+		for i := range b.positions {
+			if (table.Has(x) && !table.Missing(i, x)) || (table.Has(y) && !table.Missing(i, y)) {
+				b.positions[i] = convert(b.positions[i])
+			}
+		}
+	}
+	if ros.world.written != nil {
+		convertRows(ros.world.asWritten)
+	}
+	if !ros.world.earth {
+		defer convertRows(ros.atlas.locate)
+	}
 	for axis, name := range ros.world.axisNames() {
 		if !table.Has(name) {
 			continue

@@ -261,13 +261,14 @@ func (ros *roster) tracksOfTable(b *batch, shared *recording) (f trackFile) {
 			n, numbers[id] = len(f.tracks), len(f.tracks)
 			f.tracks = append(f.tracks, geodata.Track{ID: cmp.Or(id, "track")})
 			f.names = append(f.names, "")
+			ros.atlas.notePosition(at)
 		}
 		if name := field(row, "name"); name.IsValid() && f.names[n] == "" && !isNoLabel(name.String()) {
 			f.names[n] = strings.TrimSpace(name.String())
 		}
 		f.tracks[n].Reports = append(f.tracks[n].Reports, geodata.Report{
 			At:       sim.Time(field(row, "time").Int()),
-			Position: at,
+			Position: w.fromWritten(at),
 			Row:      row,
 		})
 	}

@@ -308,9 +308,9 @@ func (s *scope) Members(of *script.Expr, at script.Place) (list []script.Member)
 func (s *scope) coordinate(of *script.Expr, axis int) *script.Expr {
 	w := s.compiler.world
 	e := &script.Expr{Type: w.axisType(axis), Absent: of.Absent, Number: func(f *script.Frame) float64 {
-		return coordinate(of.Vec(f), axis)
+		return coordinate(w.asWritten(of.Vec(f)), axis)
 	}}
-	isLinear := !w.space.Spec().Periodic[axis] && (!w.earth || axis == 2)
+	isLinear := !w.space.Spec().Periodic[axis] && (!w.earth || axis == 2) && !w.isConverted(axis)
 	if s.compiler.ownPositions[of] && isLinear {
 		e.Rate = func(f *script.Frame) float64 {
 			return coordinate(w.space.Velocity(platformOf(f).core.Motion, f.Now), axis)

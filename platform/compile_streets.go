@@ -32,6 +32,8 @@ type streetKey struct {
 	nodes *streetFile
 	// row is the type of a table's rows.
 	row reflect.Type
+	// landmark is a position of the lines or nodes, which tells the plane that they were moved onto.
+	landmark sim.Vec
 }
 
 func (gf *geoFiles) streetFile(node scenario.Node) (*streetFile, bool) {
@@ -74,6 +76,15 @@ func (gf *geoFiles) readStreets(
 			return nil, false
 		}
 	}
+	if places != nil && len(places.Junctions) > 0 {
+		key.landmark = places.Junctions[0].At
+	} else if f.format == streets.Features {
+		lines, ok := gf.readFeatures(file)
+		if !ok {
+			return nil, false
+		}
+		key.landmark = lines.Bounds.Min
+	}
 	options := key.Options
 	options.Team = gf.doc.Team()
 	read, ok := gf.streetReader(file, f, row, options, places)
@@ -87,7 +98,9 @@ func (gf *geoFiles) readStreets(
 	}
 	if !slices.Contains(gf.networks, network) {
 		gf.networks = append(gf.networks, network)
-		gf.noteSystem(file, streets.ConversionOf(network))
+		if f.format == streets.OSM {
+			gf.addFixed(file, network)
+		}
 		for _, w := range network.Warnings {
 			gf.warn(warning.DoubtfulGeography, file, w)
 		}
@@ -104,6 +117,17 @@ func (gf *geoFiles) readStreets(
 	return network, true
 }
 
+// addFixed tells the atlas of roads from OpenStreetMap, which choose their own plane.
+func (gf *geoFiles) addFixed(file scenario.Node, network *geo.Streets) {
+	var all extent
+	for _, j := range network.Junctions {
+		all.extend(j.At)
+	}
+	if c := streets.ConversionOf(network); c != nil {
+		gf.atlas.add(&mapFile{at: gf.source.resolved(file), conversion: c, bounds: all.box, isFixed: true})
+	}
+}
+
 // streetReader reads the rows or features of a file through the document, which reports their
 // problems. It returns the function that builds the network.
 func (gf *geoFiles) streetReader(
@@ -117,7 +141,7 @@ func (gf *geoFiles) streetReader(
 			return o.FromRows(streets.RowsOf(table.Rows), places)
 		}, ok
 	case streets.Features:
-		lines, ok := readGeographic(gf, file, gf.parseFeatures)
+		lines, ok := gf.readFeatures(file)
 		mapping := roadMapping(gf.source.resolved(file))
 		return func() (*geo.Streets, error) { return o.FromLines(lines, mapping) }, ok
 	}
@@ -193,7 +217,7 @@ func (gf *geoFiles) readJunctions(node scenario.Node) (*streetFile, *streets.Pla
 	}
 	places := &streets.Places{Junctions: make([]streets.Junction, 0, len(names))}
 	for i, name := range names {
-		places.Junctions = append(places.Junctions, streets.Junction{Name: name, At: positions[i]})
+		places.Junctions = append(places.Junctions, streets.Junction{Name: name, At: gf.atlas.locate(positions[i])})
 	}
 	return f, places, true
 }

@@ -14,9 +14,13 @@ import (
 
 // lacksPlace reports whether the platforms of an entry are on the earth, and nothing says where.
 func (ros *roster) lacksPlace(b *batch) bool {
-	givesPlace := func(key string) bool { return b.node.Get(key).Written() }
-	return ros.world.earth && len(b.positions) > 0 &&
-		!slices.ContainsFunc([]string{"at", "in", "table", "tracks", "elements", "walker"}, givesPlace)
+	return ros.world.earth && len(b.positions) > 0 && !b.givesPlace()
+}
+
+// givesPlace reports whether an entry says where its platforms are.
+func (b *batch) givesPlace() bool {
+	isWritten := func(key string) bool { return b.node.Get(key).Written() }
+	return slices.ContainsFunc([]string{"at", "in", "table", "tracks", "elements", "walker"}, isWritten)
 }
 
 // mayMeanOrigin reports whether a scenario may be a sketch around 0°, 0°: that is in its space, and

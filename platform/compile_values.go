@@ -296,5 +296,5 @@ func (vc *valueCompiler) coordinates(node scenario.Node) (sim.Vec, bool) {
 	if v[2] != 0 && w.space.Spec().Dims == 2 {
 		axes[2].Errorf("give the space three lengths", "the space has no third axis")
 	}
-	return sim.Vec{X: v[0], Y: v[1], Z: v[2]}, vc.doc.Problems() == before
+	return vc.atlas.locate(sim.Vec{X: v[0], Y: v[1], Z: v[2]}), vc.doc.Problems() == before
 }

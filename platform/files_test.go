@@ -147,8 +147,9 @@ platforms: [{template: duck, at: hut.gpx}]`, files...)
 	if s := c.Load(); !strings.Contains(strings.Join(s.Notes, ""), `land.shp: converted from "RD_New" to WGS 84`) || s.Hash == load(earth, "1251").Load().Hash {
 		t.Errorf("a side file does not count in the hash, or a note is missing: %q", s.Notes)
 	}
-	expectWarnings(t, load("", "1252"), "converted from degrees",
-		`hut.gpx has coordinates in metres in UTM zone 31N (EPSG:32631), but land.shp has them in "RD_New"`)
+	onPlane := load("", "1252")
+	expectWarnings(t, onPlane)
+	onPlane.Run().Expect("wet.min", 1, 0)
 }
 
 func TestOnlyStoredFeaturesAreReadInAGuessedEncoding(t *testing.T) {

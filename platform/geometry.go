@@ -5,6 +5,7 @@ import (
 	"reflect"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/formats/crs"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -22,6 +23,8 @@ type geometry struct {
 	statesRanges bool
 	// everywhere is the longest range that a platform can have, in metres.
 	everywhere float64
+	// written converts the scenario's own coordinates to the space's. It is nil if they are the same.
+	written *crs.Conversion
 }
 
 // rangeFor returns the range to ask of the engine in order to see so far. Beyond half of a torus,

@@ -324,8 +324,25 @@ func (g *geometry) courseCurve(m sim.Motion) script.Curve {
 	}
 }
 
+// writtenCurve is coordinateCurve in coordinates that are converted. A straight line on the plane
+// bends gently in those, so that it strays about as far as its middle does.
+func (g *geometry) writtenCurve(m sim.Motion, axis int) script.Curve {
+	// noise is how far the rounding of a conversion may move a position, in metres.
+	const noise = 1e-6
+	return func(from, to sim.Time) script.Interval {
+		start, end := g.space.Position(m, from), g.space.Position(m, to)
+		first, last := g.asWritten(start), g.asWritten(end)
+		bow := minus(g.asWritten(start.Plus(end).Times(0.5)), first.Plus(last).Times(0.5))
+		slack := 2 * max(fp.Norm(bow.X, bow.Y)-noise, 0)
+		return script.Between(coordinate(first, axis), coordinate(last, axis), fp.Unfused(slack))
+	}
+}
+
 // coordinateCurve returns the curve of a coordinate, for a motion that neither starts nor stops.
 func (g *geometry) coordinateCurve(m sim.Motion, axis int) script.Curve {
+	if g.isConverted(axis) {
+		return g.writtenCurve(m, axis)
+	}
 	spec := g.space.Spec()
 	low, high := coordinate(spec.Bounds.Min, axis), coordinate(spec.Bounds.Max, axis)
 	return func(from, to sim.Time) script.Interval {

@@ -3,6 +3,7 @@ package platform
 import (
 	"encoding/binary"
 	"math"
+	"slices"
 	"strings"
 	"unsafe"
 
@@ -31,6 +32,9 @@ func (t *table) write(p *Platform, words []uint64) {
 	used := len(p.words)
 	row := unsafe.Slice((*byte)(p.reserve(uintptr(t.size))), t.size)
 	clear(row)
+	if p.world.written != nil {
+		words = t.asWritten(p.world, words)
+	}
 	for _, f := range t.row.Fields {
 		for i := int(f.Offset / 8); i < int(f.Offset/8)+f.Type.Words(); i++ {
 			cell := row[t.columns[i].Offset:][:t.columns[i].Type.Size()]
@@ -50,6 +54,18 @@ func (t *table) write(p *Platform, words []uint64) {
 	}
 	t.writer.Write(p.context, row)
 	p.words = p.words[:used]
+}
+
+// asWritten returns a copy of a row with its positions in the scenario's own coordinates.
+func (t *table) asWritten(w *World, words []uint64) []uint64 {
+	words = slices.Clone(words)
+	for _, f := range t.row.Fields {
+		if f.Type.Kind == script.Position {
+			at := (*sim.Vec)(unsafe.Pointer(&words[f.Offset/8]))
+			*at = w.asWritten(*at)
+		}
+	}
+	return words
 }
 
 // written is the last row that a platform has written about another, or about none.

@@ -64,6 +64,11 @@ func (w *World) Position(node scenario.Node) (sim.Vec, bool) {
 	return w.compiler.places.position(node)
 }
 
+// Locate returns the position in the space for coordinates that a table gives. It is for setup, and
+// not for several goroutines at once. The two differ if the scenario is in the coordinates of a map
+// that distorts lengths.
+func (w *World) Locate(coordinates sim.Vec) sim.Vec { return w.compiler.atlas.locate(coordinates) }
+
 // Select returns the Selection of the given templates and of the templates that extend them. It is
 // for setup. Unlike a Selection from a setting, the result also chooses platforms that are aboard
 // others.

@@ -81,6 +81,10 @@ type Document struct {
 	corrections map[string]bool
 	// features has those of the tables that were read.
 	features map[string]bool
+	// finding is what StartAgain was given, or nil.
+	finding any
+	// fileWarnings holds the warnings that the parsing of files has given.
+	fileWarnings []placedWarning
 }
 
 // documentFiles holds the files of a scenario, for all points and replications of its sweep.
@@ -215,6 +219,7 @@ func (d *Document) adopt(r *problemList) {
 	for _, w := range r.warnings {
 		d.warnOnce(w.Problem, w)
 	}
+	d.update(func() { d.fileWarnings = append(d.fileWarnings, r.warnings...) })
 }
 
 // reader returns new parameters of the model if they are a Reader, and otherwise nil.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/feature"
+	"github.com/simnode/simnode/internal/formats/crs"
 	"github.com/simnode/simnode/internal/formats/sidefiles"
 	"github.com/simnode/simnode/sim"
 )
@@ -36,6 +37,9 @@ func (l *loader) reportFiles(p *sim.Program) {
 			p.Uses(feature.Map)
 		case grid != nil && (!grid.IsText() || sidefiles.IsArchive(file.Data)):
 			p.Uses(feature.Heights)
+			if grid.IsConverted && grid.System.Kind != crs.Degrees {
+				p.Uses(feature.ProjectedMap)
+			}
 		}
 	}
 }

@@ -84,8 +84,8 @@ func (l *loader) newProgram(seed uint64, antithetic bool) (p *sim.Program, err e
 		}
 	}()
 	params := l.params
+	var doc *Document
 	if l.hasSections {
-		var doc *Document
 		doc, params = l.newDocument()
 		defer l.closeDocument(doc)
 	}
@@ -95,6 +95,11 @@ func (l *loader) newProgram(seed uint64, antithetic bool) (p *sim.Program, err e
 		keep = l.options.Keep
 		setup.Entities = l.options.Entities
 	}
+	p, err = sim.NewProgramWith(l.scenario.Model, params, l.space, seed, l.end, keep, setup)
+	if err == nil || doc == nil || doc.Finding() == nil {
+		return p, err
+	}
+	doc.forgetSetup(l.options.request)
 	return sim.NewProgramWith(l.scenario.Model, params, l.space, seed, l.end, keep, setup)
 }
 

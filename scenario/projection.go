@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"reflect"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/formats/asciigrid"
@@ -11,6 +12,7 @@ import (
 	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/internal/formats/raster"
 	"github.com/simnode/simnode/internal/formats/sidefiles"
+	"github.com/simnode/simnode/internal/reading/evidence"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -104,23 +106,38 @@ func (l *loader) rasterWarnings() (warnings []placedWarning) {
 		}
 		file := l.valueOf(f).Interface().(sim.File)
 		path := join("params", f.name)
-		r := openField(file, nil)
-		if r == nil {
-			continue
-		}
-		if r.IsText() && !sidefiles.IsArchive(file.Data) { // The model does not get the .prj file.
-			system := crs.Parse(readProjection(l.files, file.Name))
-			r.Warnings = []*flaw.Flaw{system.GridAsMetres(r.X, r.Y, crs.Raster), system.AsHeights()}
-		}
-		for _, w := range r.Warnings {
-			if w != nil {
-				code := warning.DoubtfulGeography
-				if w.Refuses {
-					code = warning.Refused
-				}
-				warnings = append(warnings, newWarning(code, l.place(path), path, faultf(w.Help, "%s: %s", file.Name, w.Text)))
+		for _, w := range l.flawsOfField(file) {
+			code := warning.DoubtfulGeography
+			if w.Refuses {
+				code = warning.Refused
 			}
+			warnings = append(warnings, newWarning(code, l.place(path), path, faultf(w.Help, "%s: %s", file.Name, w.Text)))
 		}
 	}
 	return warnings
+}
+
+// flawsOfField returns the findings about a file parameter, if it is a grid.
+func (l *loader) flawsOfField(file sim.File) []*flaw.Flaw {
+	r := openField(file, nil)
+	if r == nil {
+		return nil
+	}
+	if r.IsText() && !sidefiles.IsArchive(file.Data) { // The model does not get the .prj file.
+		r = openField(file, readProjection(l.files, file.Name))
+		if r == nil || r.UsesPrj {
+			return []*flaw.Flaw{flaw.New(
+				`convert it, for example with: gdal_translate FILE out.tif; or give the model's parameter the tag geo:"field"`,
+				"its .prj file says that its numbers are not metres on the ground, but the model does not get that file",
+			).Refusing()}
+		}
+	}
+	first := sim.Vec{X: r.X.Centre, Y: r.Y.Centre}
+	size := sim.Vec{X: fp.Unfused(float64(r.X.Cells-1) * r.X.Side), Y: fp.Unfused(float64(r.Y.Cells-1) * r.Y.Side)}
+	if r.System.Kind == crs.Unnamed && evidence.AreCellsDegrees(sim.Box{Min: first, Max: first.Plus(size)}, r.X.Side) {
+		middle := first.Plus(size.Times(0.5))
+		return append(r.Warnings, flaw.New(crs.Raster.ConvertDegrees(middle.X, middle.Y)+"; "+crs.Raster.DeclareMetres(),
+			"the coordinates look like degrees, but are read as metres").Refusing())
+	}
+	return r.Warnings
 }

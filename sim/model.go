@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/formats/crs"
 	"github.com/simnode/simnode/sim/internal/tagcheck"
 )
 
@@ -187,6 +188,8 @@ type Builder struct {
 	// adding has the table and the row for which an entity is being made.
 	adding    ParamError
 	periodics []*periodic
+	// plane is the result of SharedPlane.
+	plane *crs.Conversion
 	omitter
 }
 

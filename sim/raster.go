@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/simnode/simnode/internal/formats/asciigrid"
+	"github.com/simnode/simnode/internal/formats/crs"
 	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/internal/formats/raster"
 )
@@ -25,11 +26,21 @@ func (r *Raster) At(c Cell) float64 {
 // AtPosition returns the value of the cell that contains a position.
 func (r *Raster) AtPosition(p Vec) float64 { return r.At(r.CellAt(p)) }
 
+// SharedPlane is for simnode itself. It returns the plane of the first map with a known place on
+// the earth, given the conversion of each map in turn. Until then it returns nil.
+func (b *Builder) SharedPlane(ofMap *crs.Conversion) *crs.Conversion {
+	if b.plane == nil && ofMap.IsPlaced() {
+		b.plane = ofMap
+	}
+	return b.plane
+}
+
 // maxRasterText is the size in bytes of the largest raster file, after unpacking.
 const maxRasterText = 1 << 30
 
 // ReadRaster reads a GeoTIFF file, a tile of SRTM or an ESRI ASCII grid, which may be packed. Row 0
-// is in the south. A cell without data is an error.
+// is in the south. A cell without data is an error. That includes a usual mark such as -32768 far
+// below all other values, even if the file does not declare it.
 //
 // If the file names its system, the cells are squares in metres: feet are scaled, and degrees and
 // Web Mercator are resampled in their UTM zone. With the tag geo:"field", the parameter brings the

@@ -37,11 +37,8 @@ func TestAGridMustFitTheScenario(t *testing.T) {
 			"templates: {post: {}}\nplatforms: [{template: post, at: "+at+"}]", "ridge.asc", ridge)
 	}
 	scenario("space: {kind: earth}", "{lat: 0 deg, lon: 0 deg}").Refused("ridge.asc: the grid begins at 0, 0 and has cells of 1000, which are not degrees")
-	for at, warned := range map[string]bool{"[9 km, 0 m]": true, "[2 km, 0 m]": false} {
-		if got := strings.Join(scenario("", at).Load().Warnings, "\n"); strings.Contains(got, "is on this grid") != warned {
-			t.Errorf("at %s: %s", at, got)
-		}
-	}
+	scenario("", "[9 km, 0 m]").Refused("is on the terrain ridge.asc")
+	scenario("", "[2 km, 0 m]").Load()
 }
 
 func TestTheSystemOfAGridIsReadFromBesideIt(t *testing.T) {

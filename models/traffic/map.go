@@ -3,6 +3,7 @@ package traffic
 import (
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/sim"
@@ -54,6 +55,9 @@ func (p Params) fromMap(b *sim.Builder) (*Params, error) {
 			road.Limit = l.Length / l.FreeTime
 		}
 		p.Roads = append(p.Roads, road)
+	}
+	if c := streets.ConversionOf(network); c != nil && c.IsFromProjection() {
+		b.Uses(feature.ProjectedMap)
 	}
 	for _, w := range network.Warnings {
 		b.Warn(w.Code(warning.DoubtfulGeography), "params.map", "%s: %v", p.Map.Name, w)

@@ -7,6 +7,9 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/feature"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/base/wording"
+	"github.com/simnode/simnode/internal/geo/voids"
 	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/sim"
 )
@@ -74,13 +77,34 @@ type fire struct {
 	lit     *sim.Total
 }
 
+// readTerrain fills the voids inside a terrain. Beyond a void at the rim there may be sea, or land
+// that was not surveyed, and the fire must not burn either.
+func readTerrain(b *sim.Builder, file sim.File) (*sim.Raster, error) {
+	terrain, err := sim.ReadRasterWithHoles(file, math.NaN())
+	if err != nil {
+		return nil, err
+	}
+	filled := voids.Fill(terrain.Values, terrain.Width)
+	if filled != (voids.Report{}) {
+		b.Uses(feature.Voids)
+	}
+	if atRim := filled.Sea + filled.Beyond; atRim > 0 {
+		b.Warn(warning.Refused, "params.terrain", "%s: there is no data at the rim (%s); crop the terrain, or fill it, "+
+			"for example with (GDAL 3.11): gdal raster fill-nodata FILE filled.tif", file.Name, wording.Counted(atRim, "cell"))
+	} else if filled.Enclosed > 0 {
+		b.Warn(warning.DoubtfulGeography, "params.terrain",
+			"%s: voids without data are filled from the ground around them (%s)", file.Name, wording.Counted(filled.Enclosed, "cell"))
+	}
+	return terrain, nil
+}
+
 func setup(b *sim.Builder, p *Params) (err error) {
 	if p.Neighbours != 4 && p.Neighbours != 8 {
 		return sim.BadParam("params.neighbours", "%d: use 4 or 8", p.Neighbours)
 	}
 	f, cells := &fire{sources: sources(p)}, sim.Lattice{Width: p.Side, Height: p.Side, Size: 10}
 	if p.Terrain.Name != "" {
-		if f.terrain, err = sim.ReadRaster(p.Terrain); err != nil {
+		if f.terrain, err = readTerrain(b, p.Terrain); err != nil {
 			return sim.BadParam("params.terrain", "%v", err)
 		}
 		cells = f.terrain.Lattice

@@ -118,6 +118,31 @@ func TestATerrainThatIsNotInMetresIsNamed(t *testing.T) {
 	}
 }
 
+func TestOnlyVoidsInsideATerrainAreFilled(t *testing.T) {
+	for cells, want := range map[string]string{
+		"900 900 900 900 -32768 900 900 900 900": "filled from the ground around them (1 cell)",
+		"900 -9999 900 900 900 900 900 900 900":  "there is no data at the rim (1 cell)",
+	} {
+		dir := t.TempDir()
+		for name, text := range map[string]string{
+			"s.yaml":    "model: wildfire\nparams: {terrain: hills.asc}",
+			"hills.asc": "ncols 3 nrows 3 xllcorner 0 yllcorner 0 cellsize 30\n" + cells,
+		} {
+			if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		s, err := scenario.Load(filepath.Join(dir, "s.yaml"), scenario.Options{Models: []sim.Model{Model()}})
+		got := fmt.Sprint(err)
+		if err == nil {
+			got = fmt.Sprint(s.Warnings, s.Program.Warnings)
+		}
+		if !strings.Contains(got, want) || (err != nil) != strings.Contains(want, "rim") {
+			t.Errorf("%s: got %s, want %s", cells, got, want)
+		}
+	}
+}
+
 func TestTheProjectionFileCountsOnlyWhereItChangesTheTerrain(t *testing.T) {
 	load := func(prj string) *scenario.Scenario {
 		dir := t.TempDir()

@@ -81,6 +81,11 @@ const (
 	Heights       = "file of heights"
 	Roads         = "file of roads"
 	Tracks        = "table of tracks"
+	// Voids is a terrain with cells without data.
+	Voids = "voids of terrain"
+	// ProjectedMap is a map or a position that is converted from one projection or unit of length to
+	// another, or to the earth.
+	ProjectedMap = "converted projection"
 	// KnownExport is a table of tracks in the layout of a known provider.
 	KnownExport = "known export"
 	// OrbitHistory is a file of elements that says more about a satellite than one set does, such as

@@ -1,6 +1,7 @@
 package crs
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -23,6 +24,8 @@ type Conversion struct {
 	// Plane names the coordinate system of the resulting metres. It is "" if the run is on the
 	// earth or the system is unknown.
 	Plane string
+	// From is the kind of the file's own system.
+	From  Kind
 	steps chain
 	// toEarth converts the resulting metres to WGS 84. It is nil if no such conversion is known.
 	toEarth chain
@@ -50,17 +53,6 @@ func (c *Conversion) OnEarth(x, y float64) (lon, lat float64, known bool) {
 
 // IsIdentity reports whether the coordinates are used as they are.
 func (c *Conversion) IsIdentity() bool { return len(c.steps) == 0 }
-
-// Agrees reports whether two conversions onto a plane put a place at the same coordinates, within
-// the accuracy of datum shifts. It also reports true if one of the systems is not known.
-func (c *Conversion) Agrees(other *Conversion) bool {
-	const metres = 10
-	if c.toEarth == nil || other.toEarth == nil {
-		return true
-	}
-	x, y := other.toEarth.inverse(c.toEarth.forward(c.x, c.y))
-	return fp.Norm(x-c.x, y-c.y) < metres
-}
 
 // Stretch returns the fraction by which lengths near a converted position differ from lengths on
 // the ground, or 0 if the fraction is unknown.
@@ -91,40 +83,52 @@ func (c *Conversion) Stretch(x, y float64) (share float64) {
 // own coordinates.
 //
 // On a plane, metres on the ground are unchanged, and feet become metres. Degrees, Web Mercator and
-// metres that are stretched at x, y become metres in the UTM zone of x, y. Coordinates in an
-// unknown system are left unchanged with a warning on a plane, and are refused on the earth.
+// metres that are stretched at x, y become metres in the UTM zone of x, y. An unknown system is an
+// error on the earth. On a plane it gets a warning that refuses, so that stored work still opens.
 func (s System) Into(earth bool, x, y float64) (*Conversion, *flaw.Flaw) {
 	return s.IntoAs(Features, earth, x, y)
 }
 
 // IntoAs is like Into, but adapts the advice in its messages to the file's format.
 func (s System) IntoAs(format Format, earth bool, x, y float64) (*Conversion, *flaw.Flaw) {
+	c, f := s.conversion(format, earth, x, y)
+	if f == nil {
+		c.From = s.Kind
+		c.x, c.y = c.Forward(x, y)
+	}
+	return c, f
+}
+
+func (s System) conversion(format Format, earth bool, x, y float64) (*Conversion, *flaw.Flaw) {
 	name := flaw.Quote(s.Name)
 	help := format.Convert("-t_srs EPSG:4326")
 	switch {
 	case s.Kind == Unnamed, earth && s.WGS84:
 		return &Conversion{}, nil
+	case s.local && earth:
+		return nil, flaw.New("use a plane, or give the file a coordinate system of the earth",
+			"the coordinate system %s is local, and has no place on the earth", name)
 	case s.geodesy == nil && earth && s.Kind == Unknown:
 		help = format.Convert("-s_srs EPSG:CODE -t_srs EPSG:4326") + ", with the code of the file's coordinate system"
 		return nil, flaw.New(help, "the coordinate system %s is unknown", name)
 	case s.geodesy == nil && earth:
 		return nil, flaw.New(help, "the projection or datum of the coordinate system %s is unknown", name)
 	case s.geodesy == nil && s.Kind == Feet && s.unit > 0:
-		return &Conversion{steps: chain{linear(s.unit, s.unit, 0, 0)}, Warning: s.scaled()}, nil
+		warning := cmp.Or(s.asMetres(x, y, format), s.scaled())
+		return &Conversion{steps: chain{linear(s.unit, s.unit, 0, 0)}, Warning: warning}, nil
 	case s.geodesy == nil:
 		return &Conversion{Warning: s.asMetres(x, y, format)}, nil
 	}
 	toEarth, accuracy := s.toEarth(x, y)
 	lon, lat := toEarth.forward(x, y)
 	if !earth && s.Kind != Degrees && !s.webMercator {
-		c := &Conversion{Plane: name, toEarth: toEarth, x: x, y: y}
+		c := &Conversion{Plane: name, toEarth: toEarth}
 		if s.Kind == Feet {
 			c.steps = chain{linear(s.unit, s.unit, 0, 0)}
 			c.Warning = s.scaled()
 			c.toEarth = append(chain{c.steps.reversed()}, toEarth...)
-			c.x, c.y = c.Forward(x, y)
 		}
-		if stretched := c.Stretch(c.x, c.y) > MaxStretch; !stretched {
+		if stretched := c.Stretch(c.Forward(x, y)) > MaxStretch; !stretched {
 			return c, nil
 		}
 	}
@@ -142,7 +146,7 @@ func (s System) IntoAs(format Format, earth bool, x, y float64) (*Conversion, *f
 		steps:   slices.Concat(toEarth, utm),
 		toEarth: chain{utm.reversed()},
 	}
-	c.x, c.y = c.Forward(x, y)
+	x, y = c.Forward(x, y)
 	from := "degrees"
 	if s.webMercator {
 		from = "Web Mercator"
@@ -152,7 +156,7 @@ func (s System) IntoAs(format Format, earth bool, x, y float64) (*Conversion, *f
 	c.Warning = flaw.New("specify other positions in the same metre coordinates, or set space: {kind: earth}",
 		"the coordinates are converted from %s (%s) to metres of %s, "+
 			"in which the centre of the data is %.0f, %.0f",
-		from, name, c.Plane, c.x, c.y)
+		from, name, c.Plane, x, y)
 	return c, nil
 }
 

@@ -46,10 +46,15 @@ type System struct {
 	WGS84 bool
 	// HeightUnit is the length in metres of the unit of heights. It is 0 if the system names no
 	// such unit, or the metre.
-	HeightUnit  float64
-	webMercator bool
-	// continental is set for a described projection of a kind that also serves whole continents.
-	continental bool
+	HeightUnit float64
+	// NamesHeights is set if the system says what its heights are in, be it the metre.
+	NamesHeights bool
+	webMercator  bool
+	// local is set for the system of a site or a drawing, which has no place on the earth.
+	local bool
+	// mayDistort is set for a described projection that may serve a continent or the world. Its
+	// lengths can be trusted only once they have been measured.
+	mayDistort bool
 	// cylinder is nil unless the projection is equidistant cylindrical.
 	cylinder *cylinder
 	// unit is in metres or degrees, and 0 if it is not known.
@@ -76,7 +81,13 @@ var (
 	wktPlane    = regexp.MustCompile(`(?i)(?:PROJECTION|METHOD)\s*\[\s*"[^"]*|^projection\s+\w+`)
 	wktDegrees  = regexp.MustCompile(`(?i)GEO[GD]CR?S|^projection\s+geographic`)
 	wktModern   = regexp.MustCompile(`(?i)(WGS|GRS)[ _]?(19)?8[04]|NAD83|CGCS2000`)
-	wktWeb      = regexp.MustCompile(`(?i)(web|pseudo)[ _-]mercator|auxiliary_sphere|\+b=6378137\b`)
+	wktWeb      = regexp.MustCompile(`(?i)(web|pseudo)[ _-]mercator|auxiliary_sphere|google|mapinfo.datum.157|\+b=6378137\b|"(3857|900913|102100)"`)
+	wktLocal    = regexp.MustCompile(`(?i)^\s*(COMPD_CS[^,]*,\s*)?(LOCAL_CS|ENGCRS|ENGINEERINGCRS)\b`)
+	// projString matches a projection in PROJ's own notation, whose numbers are no codes.
+	projString      = regexp.MustCompile(`\+proj=(?:[^l]|l[^oa]|la[^t]|lo[^n])`)
+	wktMercator     = regexp.MustCompile(`(?i)("|projection\s+|pseudo.)mercator`)
+	wktNamesHeights = regexp.MustCompile(`(?i)VERT_?CR?S|zunits\s+(met|feet)`)
+	arcInfoFeet     = regexp.MustCompile(`(?im)^units\s+feet`)
 	// wktAxes matches the axes of WKT 2, whose parameters may have other units.
 	wktAxes = regexp.MustCompile(`(?s)\bCS\s*\[.*`)
 	// wktRegional matches the projections that are made for a region, and fit the ground there.
@@ -99,6 +110,8 @@ func coded(name string) System {
 	switch {
 	case name == "":
 		return System{}
+	case projString.MatchString(name):
+		return s
 	case wgs84Name.MatchString(name) || slices.Contains([]int{4326, 4979, 4258, 4269}, code):
 		return System{Name: name, Kind: Degrees, WGS84: true, geodesy: &geodesy{ellipsoid: wgs84()}}
 	}
@@ -133,37 +146,80 @@ func Parse(prj []byte) System {
 		return coded(strings.TrimSpace(string(prj)))
 	}
 	text := wktVertical.ReplaceAllString(string(prj), "")
+	projection := wktPlane.FindString(text)
+	isMercator := projection == "" || wktMercator.MatchString(projection)
 	s := System{
-		Name:        name[1] + name[2],
-		Kind:        Unknown,
-		HeightUnit:  heightUnit(prj),
-		continental: wktContinental.MatchString(wktPlane.FindString(text)),
-		webMercator: wktWeb.MatchString(text),
+		Name:         name[1] + name[2],
+		Kind:         Unknown,
+		HeightUnit:   heightUnit(prj),
+		NamesHeights: wktNamesHeights.Match(prj),
+		webMercator:  isMercator && wktWeb.MatchString(text),
 	}
-	switch projection := wktPlane.FindString(text); {
+	if wktLocal.MatchString(text) {
+		return s.ofSite(parseWKT(string(prj)).find("LOCAL_CS", "ENGCRS", "ENGINEERINGCRS"))
+	}
+	isRegional := wktRegional.MatchString(projection) || wktFitted.MatchString(text)
+	s.mayDistort = !isRegional || wktContinental.MatchString(projection)
+	switch {
 	case wktDegrees.MatchString(projection), projection == "" && wktDegrees.MatchString(text):
 		s.Kind = Degrees
 		s.WGS84 = wktModern.MatchString(text)
+		s.webMercator = false
 	case wktFeet.MatchString(cmp.Or(wktAxes.FindString(text), text)):
 		s.Kind = Feet
-	case wktRegional.MatchString(projection), wktFitted.MatchString(text):
+		if arcInfoFeet.MatchString(text) {
+			s.unit = SurveyFoot
+		}
+	case isRegional:
 		s.Kind = Metres
 	case projection != "":
 		s.Kind = Stretched
 	}
 	d, ok := readWKT(string(prj))
 	kindsAgree := (s.Kind == Degrees) == (d.Method == "")
-	if ok && s.Kind != Unknown && kindsAgree {
-		if s.Kind != Degrees && math.Abs(d.Unit-1) > MaxStretch {
-			s.Kind = Feet
-		}
-		return s.defined(d)
+	if !ok || s.Kind == Unknown || !kindsAgree {
+		return s
+	}
+	if s.Kind != Degrees && math.Abs(d.Unit-1) > MaxStretch {
+		s.Kind = Feet
+	}
+	s = s.defined(d)
+	// A program may have its own words for a system that its code names all the same.
+	if byCode := Coded(d.code); s.geodesy == nil && byCode.geodesy != nil && math.Abs(byCode.unit/s.unit-1) < 1e-9 {
+		s.geodesy = byCode.geodesy
 	}
 	return s
 }
 
-// Foot is the international foot in metres.
-const Foot = 0.3048
+// ofSite completes s with the element of a local system, which may be nil.
+func (s System) ofSite(site *element) System {
+	unit := site.unit(1)
+	switch isAngle := strings.HasPrefix(squeeze(site.find("UNIT", "ANGLEUNIT").word(0)), "deg"); {
+	case s.webMercator: // GDAL keeps only the name of a system that it cannot look up.
+		s.Kind = Stretched
+		return s.defined(Definition{})
+	case site == nil || isAngle || !(unit > 0 && unit < math.Inf(1)):
+		return s
+	}
+	local := Local(s.Name, unit)
+	local.HeightUnit, local.NamesHeights = s.HeightUnit, s.NamesHeights
+	return local
+}
+
+// Local returns the system of a site, whose unit is a length on the ground, in metres.
+func Local(name string, unit float64) System {
+	s := System{Name: name, Kind: Metres, local: true, unit: unit}
+	if unit != 1 {
+		s.Kind = Feet
+	}
+	return s
+}
+
+// The international foot and the US survey foot, in metres.
+const (
+	Foot       = 0.3048
+	SurveyFoot = 1200.0 / 3937
+)
 
 // heightUnit returns System.HeightUnit for a .prj file.
 func heightUnit(prj []byte) float64 {
@@ -198,16 +254,6 @@ func FitsDegrees(x, y asciigrid.Axis) bool {
 		north <= 90+rounding
 }
 
-// GridAsMetres is asMetres for a grid. Without a known system, small cells at small coordinates
-// are a sign of degrees.
-func (s System) GridAsMetres(x, y asciigrid.Axis, format Format) *flaw.Flaw {
-	if (s.Kind == Unnamed || s.Kind == Unknown) && FitsDegrees(x, y) && x.Side < 0.1 {
-		s = System{Kind: Degrees}
-	}
-	middle := func(a asciigrid.Axis) float64 { return a.Edge + fp.Unfused(float64(a.Cells)*a.Side/2) }
-	return s.asMetres(middle(x), middle(y), format)
-}
-
 // Format is the format of a file, which decides how it is converted.
 type Format int
 
@@ -226,41 +272,38 @@ func (f Format) Convert(options string) string {
 	return "convert it, for example with: gdalwarp " + options + " -r bilinear -dstnodata -9999 FILE out.tif"
 }
 
-// asMetres says why coordinates near x, y are not metres on the ground, or returns nil.
+// DeclareMetres returns advice that tells the user to give a file a local system in metres.
+func (f Format) DeclareMetres() string {
+	const advice = `if they are metres on the ground, say so, for example with: `
+	const option = `-a_srs 'LOCAL_CS["site",UNIT["metre",1]]'`
+	if f == Features {
+		return advice + "ogr2ogr " + option + " out.shp FILE"
+	}
+	return advice + "gdal_translate " + option + " FILE out.tif"
+}
+
+// ConvertDegrees returns advice for a file without a system whose middle is at a longitude and a
+// latitude.
+func (f Format) ConvertDegrees(lon, lat float64) string {
+	return f.Convert("-s_srs EPSG:4326 " + f.target(lon, lat))
+}
+
+// asMetres is for a system that cannot be converted. It refuses the coordinates near x, y, unless
+// they are known to be lengths on the ground.
 func (s System) asMetres(x, y float64, format Format) *flaw.Flaw {
-	const radius = 6378137
 	name := flaw.Quote(s.Name)
-	help := format.Convert("-t_srs EPSG:326NN") +
-		", with the UTM zone for NN, and 327NN south of the equator"
 	switch {
-	case s.Kind == Degrees && s.Name == "":
-		return flaw.New(format.Convert("-s_srs EPSG:4326 "+format.target(x, y)),
-			"the coordinates look like degrees, but are read as metres").Refusing()
 	case s.Kind == Degrees:
 		return flaw.New(format.Convert(format.target(x, y)),
 			"the coordinates are in degrees (%s), but are read as metres", name).Refusing()
-	case s.webMercator:
-		lat := fp.Unfused(2*fp.Atan2(fp.Exp(y/radius), 1)) - math.Pi/2
-		return flaw.New(format.Convert(format.target(x/radius/degree, lat/degree)),
-			"the coordinates are in Web Mercator (%s), whose unit is %.3f m on the ground here, "+
-				"but are read as metres",
-			name, fp.Cos(lat))
-	case s.Kind == Feet:
-		return flaw.New(help,
-			"the coordinates are in feet or a similar unit (%s), but are read as metres", name)
-	case s.Kind == Stretched, s.Kind == Metres && s.cylinder.stretch(y) > MaxStretch:
-		return flaw.New(help,
-			"the coordinate system %s distorts lengths by more than 1 %% in places, "+
-				"but its coordinates are read as metres on the ground",
-			name)
-	case s.Kind == Metres && s.continental && s.geodesy == nil:
-		return flaw.New("if the map covers more than a small country, "+help,
-			"the projection of the coordinate system %s is unknown and may distort lengths, "+
-				"but its coordinates are read as metres on the ground",
-			name)
-	case s.Kind == Unknown:
-		return flaw.New("if they are something else, "+help,
-			"the coordinate system %s is unknown, and its coordinates are read as metres on the ground", name)
+	case s.Kind == Unknown, s.Kind == Feet && s.unit == 0:
+		return flaw.New(format.Convert("-s_srs EPSG:CODE -t_srs EPSG:4326")+
+			", with the code of the file's coordinate system; or, "+format.DeclareMetres(),
+			"the coordinate system %s is unknown", name).Refusing()
+	case s.Kind == Stretched, s.mayDistort, s.cylinder.stretch(y*s.unit) > MaxStretch:
+		return flaw.New(format.Convert("-t_srs EPSG:4326")+"; or, "+format.DeclareMetres(),
+			"the projection of the coordinate system %s cannot be converted, and may distort lengths",
+			name).Refusing()
 	}
 	return nil
 }
@@ -273,15 +316,4 @@ func (f Format) target(lon, lat float64) string {
 	}
 	code, _ := utmZone(lon, lat)
 	return fmt.Sprint("-t_srs EPSG:", code)
-}
-
-// AsHeights says why the values of a grid are not heights in metres, or returns nil.
-func (s System) AsHeights() *flaw.Flaw {
-	if s.HeightUnit == 0 {
-		return nil
-	}
-	help := fmt.Sprintf("convert them, for example with: gdal_translate -ot Float32 -scale 0 1 0 %.4g -of "+
-		"AAIGrid FILE out.asc, and remove the vertical system from out.prj", s.HeightUnit)
-	return flaw.New(help,
-		"the .prj file gives heights in feet or a similar unit, but they are read as metres")
 }

@@ -18,40 +18,39 @@ func TestEverySpellingOfASystemIsRecognised(t *testing.T) {
 		return `PROJCS["a",` + globe + `,PROJECTION["` + projection + `"],` + rest + `]`
 	}
 	for want, names := range map[string][]string{
-		"Web Mercator": {"urn:ogc:def:crs:EPSG::3857", "urn:ogc:def:crs:EPSG:6.18.3:3857", "epsg:3857", "3857", "EPSG:900913", "ESRI:102100",
+		"from Web Mercator": {"urn:ogc:def:crs:EPSG::3857", "urn:ogc:def:crs:EPSG:6.18.3:3857", "epsg:3857", "3857", "EPSG:900913", "ESRI:102100",
 			"http://www.opengis.net/def/crs/EPSG/0/3857", "http://spatialreference.org/ref/epsg/3857/proj4/",
 			projected("Mercator_Auxiliary_Sphere", `UNIT["Meter",1.0]`)},
 		"in feet": {"EPSG:2263", "ESRI:102718", "urn:ogc:def:crs,crs:EPSG::2263,crs:EPSG::6360", "Projection STATEPLANE\r\nUnits FEET",
-			projected("Lambert_Conformal_Conic", `UNIT["Foot_US",0.3048006096012192]`)},
-		"distorts": {"EPSG:3395", "EPSG:4087", "ESRI:54009", projected("Mercator", `PARAMETER["Standard_Parallel_1",0.0],UNIT["Meter",1.0]`),
+			projected("Lambert_Conformal_Conic", `PARAMETER["Standard_Parallel_1",1],UNIT["Foot_US",0.3048006096012192]`)},
+		"distort": {"EPSG:4087", "ESRI:54009", projected("Mercator", `PARAMETER["Standard_Parallel_1",30.0],UNIT["Meter",1.0]`),
 			projected("Equidistant_Cylindrical", `PARAMETER["Standard_Parallel_1",60],UNIT["Meter",1.0]`)},
-		"in degrees": {"EPSG:4283", "EPSG:4326+5773", "urn:ogc:def:crs:OGC:1.3:CRS84", globe, "\ufeff" + globe, "Projection GEOGRAPHIC\nUnits DD"},
+		"degrees":    {"EPSG:4283", "EPSG:4326+5773", "urn:ogc:def:crs:OGC:1.3:CRS84", globe, "\ufeff" + globe, "Projection GEOGRAPHIC\nUnits DD"},
 		"is unknown": {"EPSG:999999", "site grid"},
-		"<nil>": {"", "EPSG:32632", "EPSG:27700", "EPSG:2056", "EPSG:31467", "Projection UTM\nZunits FEET\nUnits METERS",
+		"<nil>": {"", "EPSG:32632", "EPSG:27700", "EPSG:21781", "EPSG:3395", "Projection UTM\nZunits FEET\nUnits METERS",
 			projected("Transverse_Mercator", `UNIT["Meter",1.0]`) + `,VERTCS["b",UNIT["Foot",0.3048]]`,
 			projected("Equidistant_Cylindrical", `PARAMETER["Standard_Parallel_1",0.5],UNIT["Meter",1.0]`)},
 	} {
 		for _, name := range names {
 			system := Parse([]byte(name))
-			if got := fmt.Sprint(system.asMetres(10, 20, Features)); !strings.Contains(got, want) {
+			c, _ := system.Into(false, 10, 20)
+			if got := fmt.Sprint(c.Warning); !strings.Contains(got, want) {
 				t.Errorf("%s: got %s, want %s", name, got, want)
 			}
-			if feet := strings.Contains(name, "VERTCS") || strings.Contains(name, "Zunits"); feet != (system.AsHeights() != nil) {
-				t.Errorf("%s: heights: %v, want a flaw: %v", name, system.AsHeights(), feet)
+			if feet := strings.Contains(name, "VERTCS") || strings.Contains(name, "Zunits"); feet != (system.HeightUnit == Foot) {
+				t.Errorf("%s: the unit of heights is %v, want feet: %v", name, system.HeightUnit, feet)
 			}
 		}
 	}
 }
 
 func TestTheAdviceFitsThePlace(t *testing.T) {
-	mercator := Parse([]byte("EPSG:3857"))
-	for want, got := range map[string]fmt.Stringer{
-		"is 0.500 m on the ground":   mercator.asMetres(1200000, 8399738, Features),
-		"ogr2ogr -t_srs EPSG:32632":  mercator.asMetres(1200000, 8399738, Features),
-		"-t_srs EPSG:32701":          System{Kind: Degrees}.asMetres(181, -17, Terrain),
-		"+lat_ts=60.00 +lon_0=10.78": mercator.asMetres(1200000, 8399738, Raster),
+	for want, got := range map[string]string{
+		"ogr2ogr -s_srs EPSG:4326 -t_srs EPSG:32632": Features.ConvertDegrees(10.78, 60),
+		"-t_srs EPSG:32701":                          System{Kind: Degrees}.asMetres(181, -17, Terrain).Help,
+		"+lat_ts=60.00 +lon_0=10.78":                 Raster.ConvertDegrees(10.78, 60),
 	} {
-		if !strings.Contains(got.String(), want) {
+		if !strings.Contains(got, want) {
 			t.Errorf("got %v, want %s", got, want)
 		}
 	}

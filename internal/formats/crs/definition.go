@@ -35,6 +35,8 @@ type Definition struct {
 	// axes is "westsouth" or "southwest" if the axes point that way. East and north need no entry:
 	// files put the easting first, whatever order the system lists.
 	axes string
+	// code is the one that a description gives itself, or 0.
+	code int
 }
 
 // shift converts from a datum to WGS 84. It is meant for the area bounded by west, south, east and
@@ -109,6 +111,7 @@ func definitionOf(code int) (Definition, bool) {
 func Define(name string, d Definition) System {
 	s := System{Name: name, Kind: Stretched}
 	s.webMercator = shortName(methodNames, d.Method) == "webmerc"
+	s.mayDistort = !wktRegional.MatchString(d.Method) || wktContinental.MatchString(d.Method)
 	switch {
 	case d.Method == "":
 		s.Kind = Degrees
@@ -116,9 +119,12 @@ func Define(name string, d Definition) System {
 		s.Kind = Feet
 	case wktRegional.MatchString(d.Method):
 		s.Kind = Metres
-		s.continental = wktContinental.MatchString(d.Method)
 	}
-	return s.defined(d)
+	s = s.defined(d)
+	if s.Kind == Stretched && s.cylinder != nil && s.cylinder.parallel != 0 {
+		s.Kind, s.mayDistort = Metres, false // The cylinder is made to fit the ground there.
+	}
+	return s
 }
 
 // defined returns s, completed with the information in the definition d.
@@ -132,7 +138,7 @@ func (s System) defined(d Definition) System {
 	s.unit = cmp.Or(d.Unit, 1)
 	s.cylinder = d.cylinder()
 	g := d.datum()
-	if !(g.a > 6.3e6 && g.a < 6.4e6 && g.e < 0.1 && s.unit > 0) {
+	if !(g.isOfEarth() && s.unit > 0) {
 		return s
 	}
 	if d.Method == "" {
@@ -147,6 +153,8 @@ func (s System) defined(d Definition) System {
 	s.geodesy = g
 	return s
 }
+
+func (e ellipsoid) isOfEarth() bool { return e.a > 6.3e6 && e.a < 6.4e6 && e.e < 0.1 }
 
 // isModern reports whether e is the ellipsoid used by satellite-based datums.
 func (e ellipsoid) isModern() bool { return e.a == 6378137 && math.Abs(e.e-wgs84().e) < 1e-6 }
@@ -189,6 +197,18 @@ func (d *Definition) projection(e ellipsoid) chain {
 	given := d.shortParameters()
 	if _, unknown := given[""]; unknown || given["auxiliaryspheretype"] != 0 {
 		return nil
+	}
+	// GeoTools gives a projection its own ellipsoid, such as the sphere of Web Mercator.
+	if major, minor := cmp.Or(given["semimajor"], e.a), given["semiminor"]; minor != 0 {
+		e = ellipsoid{major, math.Sqrt(1 - mul(minor/major, minor/major))}
+	} else {
+		e.a = major
+	}
+	if !e.isOfEarth() {
+		return nil
+	}
+	if squeeze(d.Method) == "swissobliquecylindrical" {
+		given["azimuth"] = 90
 	}
 	angle := func(names ...string) float64 {
 		for _, name := range names {

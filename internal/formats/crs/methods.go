@@ -28,6 +28,8 @@ skew rectifiedgridangle anglefromrectifiedtoskewgrid xyplanerotation
 xscale
 yscale
 auxiliaryspheretype
+semimajor
+semiminor
 `
 
 // methodNames is like parameterNames, for projections.
@@ -43,7 +45,7 @@ sterea obliquestereographic doublestereographic
 polar polarstereographic polarstereographicvarianta polarstereographicvariantb stereographicnorthpole stereographicsouthpole
 stereographic
 hotine hotineobliquemercator hotineobliquemercatorvarianta hotineobliquemercatorazimuthnaturalorigin rectifiedskeworthomorphicnaturalorigin
-omerc obliquemercator hotineobliquemercatorvariantb hotineobliquemercatorazimuthcenter rectifiedskeworthomorphiccenter
+omerc obliquemercator hotineobliquemercatorvariantb hotineobliquemercatorazimuthcenter rectifiedskeworthomorphiccenter swissobliquecylindrical
 krovak krovaknorthorientated
 cass cassini cassinisoldner
 `

@@ -126,6 +126,11 @@ func readWKT(text string) (d Definition, ok bool) {
 		ToWGS84:           readShift(root),
 		Unit:              inDegrees(angular),
 	}
+	// GDAL and ESRI give the meridian of Paris in degrees, and GeoTools in the system's grads.
+	const parisInGrads = 2.5969213
+	if math.Abs(d.Meridian-parisInGrads) < 1e-6 {
+		d.Meridian = mul(d.Meridian, 0.9)
+	}
 	if !strings.HasPrefix(system.keyword, "PROJ") {
 		return d, true
 	}
@@ -137,7 +142,7 @@ func readWKT(text string) (d Definition, ok bool) {
 		switch shortName(parameterNames, p.word(0)) {
 		case "x0", "y0":
 			unit = p.unit(d.Unit)
-		case "k", "xscale":
+		case "k", "xscale", "semimajor", "semiminor":
 			unit = p.unit(1)
 		}
 		d.Parameters[p.word(0)] = p.number(1) * unit
@@ -147,7 +152,8 @@ func readWKT(text string) (d Definition, ok bool) {
 	}
 	// WKT 1 may omit unusual axes, and names a method without its variant. The system's code
 	// identifies both the axes and the variant.
-	if own, ok := definitionOf(codeOf(system)); ok {
+	d.code = codeOf(system)
+	if own, ok := definitionOf(d.code); ok {
 		d.axes = cmp.Or(d.axes, own.axes)
 		if own.Method == "?" || own.Method == "laeasphere" {
 			d.Method = own.Method

@@ -9,6 +9,9 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/formats/asciigrid"
+	"github.com/simnode/simnode/internal/formats/crs"
+	"github.com/simnode/simnode/internal/formats/raster"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/sim"
 )
@@ -58,6 +61,9 @@ func (w *written) compare(t *testing.T) (worst float64) {
 		return 0
 	}
 	for _, want := range w.Heights {
+		if x, y := g.Conversion.Inverse(want[0], want[1]); isBesideHole(r, cells, x, y) {
+			continue // package voids has its own comparison with GDAL
+		}
 		worst = max(worst, math.Abs(g.Height(sim.Vec{X: want[0], Y: want[1]})-want[2]))
 	}
 	if w.Shifted && worst < 0.1 {
@@ -67,6 +73,25 @@ func (w *written) compare(t *testing.T) (worst float64) {
 		t.Errorf("%s (%s): a height is off by %v m, want at most 0.01 m", w.File, w.Form, worst)
 	}
 	return worst
+}
+
+// isBesideHole reports whether one of the four cells around a position has no data.
+func isBesideHole(r *raster.Reader, cells []float64, x, y float64) bool {
+	if r.System.Kind == crs.Degrees {
+		x = r.X.Edge + math.Mod(x-r.X.Edge+720, 360)
+	}
+	around := func(a asciigrid.Axis, at float64) []int {
+		below := int(math.Floor((at - a.Centre) / a.Side))
+		return []int{min(max(below, 0), a.Cells-1), min(max(below+1, 0), a.Cells-1)}
+	}
+	for _, row := range around(r.Y, y) {
+		for _, column := range around(r.X, x) {
+			if math.IsNaN(cells[row*r.X.Cells+column]) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func compareAll(t *testing.T, list []byte) {

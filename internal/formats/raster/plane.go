@@ -20,19 +20,16 @@ func (r *Reader) Into(earth bool, format crs.Format) (*crs.Conversion, *flaw.Fla
 		return nil, f
 	}
 	r.UsesPrj = r.IsText() && (!c.IsIdentity() || r.metres != 0)
-	warning := c.Warning
 	switch asGiven := !earth && c.IsIdentity(); {
-	case asGiven && warning != nil && !r.IsText() && r.System.Kind != crs.Metres:
-		return nil, flaw.New(warning.Help,
+	case asGiven && c.Warning != nil && !r.IsText() && r.System.Kind != crs.Metres:
+		return nil, flaw.New(c.Warning.Help,
 			"the coordinate system %s is unknown, so its coordinates cannot be treated as metres on the ground",
 			flaw.Quote(r.System.Name))
-	case asGiven && (warning != nil || r.System.Kind == crs.Unnamed):
-		warning = r.System.GridAsMetres(r.X, r.Y, format)
 	case !earth && !asGiven && !(r.stretchAtEdges(c) <= crs.MaxStretch):
 		r.Warnings = append(r.Warnings, flaw.New("crop it to the area of the scenario",
 			"the grid is so wide that projecting it onto a plane distorts lengths at its edge by more than 1 %%"))
 	}
-	for _, w := range []*flaw.Flaw{warning, r.doubtUnit(format)} {
+	for _, w := range []*flaw.Flaw{c.Warning, r.doubtUnit(format)} {
 		if w != nil {
 			r.Warnings = append(r.Warnings, w)
 		}
@@ -57,13 +54,14 @@ func (r *Reader) MakeSquare() *flaw.Flaw {
 	if f != nil || (r.IsText() && c.IsIdentity()) {
 		return f
 	}
-	if c.Warning != nil { // The usual advice is to run on the earth, which a field cannot do.
+	r.IsConverted = !c.IsIdentity()
+	if c.Warning != nil && !c.Warning.Refuses { // The usual advice is the earth, which a field lacks.
 		c.Warning.Help = "specify other positions in the same metre coordinates"
 	}
 	text := r.Reader
 	if r.IsText() {
 		r.cells = func() ([]float64, *flaw.Flaw) {
-			cells, f := text.ReadValues(func(c asciigrid.Cell) (float64, *flaw.Flaw) {
+			cells, f := readText(&text, func(c asciigrid.Cell) (float64, *flaw.Flaw) {
 				if c.Hole {
 					return math.NaN(), nil
 				}

@@ -37,6 +37,8 @@ type Reader struct {
 	Warnings []*flaw.Flaw
 	// UsesPrj is set by Into if a .prj file changes the numbers, and so belongs in a hash.
 	UsesPrj bool
+	// IsConverted is set by MakeSquare if the cells are not in the coordinates of the file.
+	IsConverted bool
 
 	// cells returns the values by rows from the south, with NaN for holes. It is nil for text.
 	cells func() ([]float64, *flaw.Flaw)
@@ -145,11 +147,6 @@ func (r *Reader) openTIFF(data []byte) *flaw.Flaw {
 	}
 	r.classes = m.Bits <= 8
 	r.Warnings = m.Warnings
-	if r.metres == 0 && r.System.Kind == crs.Feet && r.unknownUnit == "" {
-		r.Warnings = append(r.Warnings, flaw.New(
-			"if they are heights, specify their unit, for example with: gdal_edit -units ft FILE, or -units m",
-			"the coordinates are in feet, but the values have no unit, and are used as they are"))
-	}
 	r.cells = func() ([]float64, *flaw.Flaw) {
 		cells, f := m.Values()
 		if m.DY < 0 {
@@ -160,6 +157,7 @@ func (r *Reader) openTIFF(data []byte) *flaw.Flaw {
 				slices.Reverse(row)
 			}
 		}
+		removeMarks(cells)
 		return cells, f
 	}
 	return nil
@@ -227,7 +225,7 @@ func (r *Reader) ReadValues(take func(asciigrid.Cell) (float64, *flaw.Flaw)) ([]
 		return take(c)
 	}
 	if r.IsText() {
-		return r.Reader.ReadValues(inMetres)
+		return readText(&r.Reader, inMetres)
 	}
 	cells, f := r.cells()
 	for row := 0; row < r.Y.Cells && f == nil; row++ {

@@ -163,7 +163,7 @@ func badFiles() map[string][]byte {
 		"cells of NaN":                   with(tags{33550: []float64{math.NaN(), 1}}),
 		`no-data value is "none"`:        with(tags{42113: "none"}),
 		"+Inf in row 2 from the top":     tiff(good, encode([]float64{1, 2, math.Inf(1), 4})),
-		"-32768 in row 1 from the top":   tiff(good, encode([]float64{1, -32768, 3, 4})),
+		"-31000 in row 1 from the top":   tiff(good, encode([]float64{1, -31000, 3, 4})),
 		`"EPSG:1234" is unknown`:         tiff(image(2, 2, 1234, 5e5, 5e6, 10, 10), cells),
 		"with another unit":              with(tags{34735: []uint16{1, 1, 0, 2, 3072, 0, 1, 32632, 3076, 0, 1, 9002}}),
 		"with 2 .hgt or .tif files":      zipped(cells, "a.tif", "b.hgt"),
@@ -210,7 +210,7 @@ func TestWhatIsNotUsedOrNotKnownGetsAWarning(t *testing.T) {
 		"look like degrees":           image(1, 1, 0, 8, 47, 0.001, 0.001),
 		"to metres of UTM zone 32N":   image(1, 1, 4326, 8, 47, 0.001, 0.001),
 		"a plane distorts lengths":    image(1, 1, 4326, -20, 47, 60, 1),
-		"a cell has no data":          good.with(tags{42113: "7"}),
+		"no cell has data":            good.with(tags{42113: "7"}),
 	} {
 		if g, err := geodata.ReadGrid("", tiff(fields, encode([]float64{7, 8})), nil, false); err != nil {
 			t.Errorf("%s: %v", want, err)

@@ -37,10 +37,9 @@ const (
 
 // Values of GeoKeys.
 const (
-	geographicModel       = 2
-	userDefined           = 32767
-	degreeUnit            = 9102
-	equirectangularMethod = 17
+	geographicModel = 2
+	userDefined     = 32767
+	degreeUnit      = 9102
 )
 
 // systemOf returns the system that the keys of an image name or define.
@@ -64,6 +63,8 @@ func systemOf(m *geotiff.Image) crs.System {
 		return s
 	case isDescribed:
 		return crs.Parse([]byte(described))
+	case k[keyModel] == 0 && !geographic && code == 0 && unit != 0:
+		return crs.Local(name, unit) // GDAL writes a local system as a unit without a model.
 	case !geographic && code == 0 && cmp.Or(unit, 1) == 1:
 		return crs.System{}
 	case cmp.Or(k[keyAngularUnit], degreeUnit) != degreeUnit,
@@ -77,11 +78,7 @@ func systemOf(m *geotiff.Image) crs.System {
 		d.Unit = cmp.Or(unit, 1)
 		d.Method, d.Parameters = projectionOf(k, d.Unit)
 	}
-	s := crs.Define(name, d)
-	if s.Kind == crs.Stretched && k[keyMethod] == equirectangularMethod && d.Parameters["lat1"] != 0 {
-		s.Kind = crs.Metres // The cylinder is made to fit the ground at that latitude.
-	}
-	return s
+	return crs.Define(name, d)
 }
 
 // meridianOf returns the prime meridian that the keys give as a code of EPSG or as a longitude, in

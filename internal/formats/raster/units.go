@@ -11,11 +11,8 @@ import (
 	"github.com/simnode/simnode/internal/formats/raster/internal/geotiff"
 )
 
-// Lengths in metres.
-const (
-	millimetre = 0.001
-	surveyFoot = 1200.0 / 3937
-)
+// millimetre is in metres.
+const millimetre = 0.001
 
 // length is a unit of length.
 type length struct {
@@ -35,7 +32,7 @@ func lengths() []length {
 		{1000, 9036, "km kilometre kilometres kilometer kilometers"},
 		{0.0254, 0, "in inch inches"},
 		{crs.Foot, 9002, "ft foot feet"},
-		{surveyFoot, 9003, ""},
+		{crs.SurveyFoot, 9003, ""},
 		{0.3047972654, 9005, ""}, // Clarke's foot
 		{0.3048007491, 9095, ""}, // the British foot of 1936
 		{0.9144, 9096, "yd yard yards"},
@@ -66,7 +63,7 @@ var (
 func lengthCalled(unit string) float64 {
 	unit = strings.ToLower(unit)
 	if surveyFeet.MatchString(unit) {
-		return surveyFoot
+		return crs.SurveyFoot
 	}
 	unit = qualifier.ReplaceAllString(unit, "")
 	for _, l := range lengths() {
@@ -90,7 +87,7 @@ func heightsOf(m *geotiff.Image) (metres float64, unknown string) {
 	case slices.Contains([]float64{5614, 5754, 6130, 6131, 6132, 8050, 8051, 8228, 8897}, system):
 		metres = crs.Foot
 	case slices.Contains([]float64{5702, 6358, 6359, 6360, 8052, 8053, 10919}, system):
-		metres = surveyFoot
+		metres = crs.SurveyFoot
 	case system != 0:
 		metres = 1
 	}
@@ -104,6 +101,10 @@ func heightsOf(m *geotiff.Image) (metres float64, unknown string) {
 // something other than heights, such as temperatures, or rain in millimetres.
 func (r *Reader) doubtUnit(format crs.Format) *flaw.Flaw {
 	switch {
+	case r.System.Kind == crs.Feet && r.metres == 0 && r.unknownUnit == "" && !r.System.NamesHeights:
+		return flaw.New("if they are heights, specify their unit, for example with: "+
+			"gdal_translate FILE out.tif && gdal_edit -units ft out.tif, or -units m",
+			"the coordinates are in feet, but the values have no unit, and are used as they are")
 	case format == crs.Terrain && r.unknownUnit != "":
 		return flaw.New("specify a unit of length, for example with: gdal_edit -units m FILE, or -units ft",
 			"the height unit %s is unknown, so metres are assumed",

@@ -20,6 +20,10 @@ func boxOf(positions iter.Seq[sim.Vec]) box {
 	return b
 }
 
+func (b box) bounds() sim.Box {
+	return sim.Box{Min: sim.Vec{X: b.west, Y: b.south}, Max: sim.Vec{X: b.east, Y: b.north}}
+}
+
 func (f *File) positions(yield func(sim.Vec) bool) {
 	for i := range f.Features {
 		for p := range f.Features[i].positions {
@@ -97,16 +101,17 @@ func (f *File) checkStretch() {
 	if f.earth {
 		return
 	}
-	b := boxOf(f.positions)
+	low, high := f.Bounds.Min, f.Bounds.Max
 	c := f.Conversion
 	share := max(
-		c.Stretch(b.west, b.south), c.Stretch(b.west, b.north),
-		c.Stretch(b.east, b.south), c.Stretch(b.east, b.north),
+		c.Stretch(low.X, low.Y), c.Stretch(low.X, high.Y),
+		c.Stretch(high.X, low.Y), c.Stretch(high.X, high.Y),
 	)
 	if share > crs.MaxStretch {
-		f.Warnings = append(f.Warnings, problemf(0,
+		f.stretch = problemf(0,
 			"crop it to the area of the scenario, or set space: {kind: earth}",
-			"in %s, lengths at the edge of the file are off by %.1f %%", c.Plane, 100*share))
+			"in %s, lengths at the edge of the file are off by %.1f %%", c.Plane, 100*share)
+		f.Warnings = append(f.Warnings, f.stretch)
 	}
 }
 

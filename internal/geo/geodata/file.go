@@ -26,6 +26,7 @@ import (
 	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/internal/formats/sidefiles"
 	"github.com/simnode/simnode/internal/geo/osm"
+	"github.com/simnode/simnode/internal/reading/evidence"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
 )
@@ -85,6 +86,8 @@ type File struct {
 	Warnings []*Problem
 	// Conversion has brought the positions into the space of the run.
 	Conversion *crs.Conversion
+	// Bounds holds all positions, as seen from above.
+	Bounds sim.Box
 	// IsOSM is set for data of OpenStreetMap.
 	IsOSM bool
 	earth bool
@@ -92,6 +95,8 @@ type File struct {
 	system                   crs.System
 	empty, slivers, longLegs tally
 	incomplete               []incomplete
+	// stretch is the warning of checkStretch, or nil.
+	stretch *Problem
 }
 
 // Feature is a GeoJSON feature, a shape, or a waypoint, route or track of GPX.
@@ -260,7 +265,7 @@ func (f *File) check() *Problem {
 	if problem := f.convert(); problem != nil {
 		return problem
 	}
-	degrees, swapped := true, f.Conversion.IsIdentity()
+	swapped := f.Conversion.IsIdentity()
 	for i := range f.Features {
 		feature := &f.Features[i]
 		if f.earth {
@@ -271,19 +276,19 @@ func (f *File) check() *Problem {
 			if text, help := Misplaced(p, f.earth); text != "" {
 				return feature.Problemf(help, "%s", text)
 			}
-			degrees = degrees && math.Abs(p.X) <= 180 && math.Abs(p.Y) <= 90
 			swapped = swapped && p.Y < antarctic && math.Abs(p.X) <= 90
 		}
 	}
 	f.Warnings = f.longLegs.appendTo(f.slivers.appendTo(f.empty.appendTo(f.Warnings)))
+	f.Bounds = boxOf(f.positions).bounds()
 	switch {
 	case f.earth && swapped:
 		f.Warnings = append(f.Warnings, problemf(0, "if that is not intended, put the longitude before the latitude",
 			"all positions are in the Antarctic"))
-	case !f.earth && (f.system.Kind == crs.Unnamed || f.system.Kind == crs.Unknown) && degrees && f.hasFineFractions():
+	case !f.earth && f.system.Kind == crs.Unnamed && evidence.AreDegrees(f.Bounds, f.decimals()):
 		f.Warnings = append(f.Warnings, &Problem{
-			Text:    "the coordinates look like degrees, but are read as metres",
-			Help:    earthHelp + "; if they are metres, round them to two decimals",
+			Text:    likeDegrees,
+			Help:    earthHelp + "; " + crs.Features.DeclareMetres(),
 			Refuses: true,
 		})
 	}
@@ -306,16 +311,22 @@ func (f *File) WarningsOf(chosen []*Feature) []*Problem {
 	return longLegs.appendTo(slivers.appendTo(slices.DeleteFunc(slices.Clone(f.Warnings), ofFeature)))
 }
 
-const earthHelp = "for longitudes and latitudes, set space: {kind: earth}"
+const (
+	likeDegrees = "the coordinates look like degrees, but are read as metres"
+	earthHelp   = "for longitudes and latitudes, set space: {kind: earth}"
+)
 
-// hasFineFractions reports whether a coordinate has more than the two decimals that metres need.
-func (f *File) hasFineFractions() bool {
+// decimals returns the most decimals that a coordinate has, counted up to 3.
+func (f *File) decimals() (most int) {
+	scale := 1.0
 	for p := range f.positions {
-		if math.Round(p.X*100)/100 != p.X || math.Round(p.Y*100)/100 != p.Y {
-			return true
+		for math.Round(p.X*scale)/scale != p.X || math.Round(p.Y*scale)/scale != p.Y {
+			if most, scale = most+1, scale*10; most == 3 {
+				return most
+			}
 		}
 	}
-	return false
+	return most
 }
 
 // Misplaced says what is wrong with a position, if anything.

@@ -2,12 +2,16 @@ package geodata
 
 import (
 	"math"
-	"strings"
 
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/formats/asciigrid"
 	"github.com/simnode/simnode/internal/formats/crs"
 	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/internal/formats/raster"
+	"github.com/simnode/simnode/internal/geo/voids"
+	"github.com/simnode/simnode/internal/reading/evidence"
+	"github.com/simnode/simnode/sim"
 )
 
 // Limits on a grid.
@@ -17,7 +21,7 @@ const (
 	MaxCells = 40_000_000
 	// maxHeight is the largest height or depth in metres. A value beyond it marks missing data.
 	maxHeight = 30_000
-	// seaLevel is the height of cells without data, and of the ground outside the grid.
+	// seaLevel is the height of the ground outside the grid.
 	seaLevel = 0
 	// minCell is the side of the smallest cell, in metres or degrees.
 	minCell = 1e-9
@@ -33,6 +37,8 @@ type Grid struct {
 	Conversion *crs.Conversion
 	// UsesPrj is set if the .prj file changes positions or heights.
 	UsesPrj bool
+	// Voids counts the cells without data.
+	Voids voids.Report
 
 	earth bool
 	// wraps is set if x is a longitude in the file.
@@ -75,12 +81,10 @@ func ReadGrid(name string, data, prj []byte, earth bool) (*Grid, error) {
 	if f != nil {
 		return nil, &Problem{Text: f.Text, Help: f.Help}
 	}
-	var missing tally
 	g.heights, f = r.ReadValues(func(c asciigrid.Cell) (float64, *flaw.Flaw) {
 		switch {
 		case c.Hole:
-			missing.notef(r.Line, "", "a cell has no data, and is assumed to be at sea level")
-			return seaLevel, nil
+			return math.NaN(), nil
 		case math.Abs(c.Value) <= maxHeight:
 			return c.Value, nil
 		case r.IsText():
@@ -93,7 +97,7 @@ func ReadGrid(name string, data, prj []byte, earth bool) (*Grid, error) {
 	if f != nil {
 		return nil, &Problem{Line: r.Line, Text: f.Text, Help: f.Help}
 	}
-	g.Warnings = missing.appendTo(g.Warnings)
+	g.fillVoids()
 	g.buildPeaks()
 	return g, nil
 }
@@ -120,10 +124,53 @@ func (g *Grid) place(r *raster.Reader) (f *flaw.Flaw) {
 	g.wraps = g.wraps && (g.earth || !g.Conversion.IsIdentity())
 	g.UsesPrj = r.UsesPrj
 	for _, w := range r.Warnings {
-		if !g.earth && fits && strings.Contains(w.Text, "degrees") && g.Conversion.IsIdentity() {
+		if w.Refuses && inDegrees {
 			w.Help = earthHelp + ", or " + w.Help
 		}
 		g.Warnings = appendFlaw(g.Warnings, w)
 	}
+	if centres := g.centres(); !g.earth && r.System.Kind == crs.Unnamed && evidence.AreCellsDegrees(centres, g.dx) {
+		middle := centres.Min.Plus(centres.Max).Times(0.5)
+		g.Warnings = append(g.Warnings, &Problem{
+			Text: likeDegrees,
+			Help: earthHelp + ", or " + crs.Terrain.ConvertDegrees(middle.X, middle.Y) + "; " +
+				crs.Terrain.DeclareMetres(),
+			Refuses: true,
+		})
+	}
 	return nil
+}
+
+// centres returns the box around the centres of the cells, in the file's coordinates.
+func (g *Grid) centres() sim.Box {
+	east := g.west + fp.Unfused(float64(g.columns-1)*g.dx)
+	north := g.south + fp.Unfused(float64(g.rows-1)*g.dy)
+	return sim.Box{Min: sim.Vec{X: g.west, Y: g.south}, Max: sim.Vec{X: east, Y: north}}
+}
+
+// fillVoids fills the cells without data, and warns where their heights may be far off.
+func (g *Grid) fillVoids() {
+	// cliff is the height in metres above which a shore may rather be the border of a survey.
+	const cliff = 100
+	const otherHelp = "to have measured heights there, use a file without voids"
+	g.Voids = voids.Fill(g.heights, g.columns)
+	v := g.Voids
+	if v.Sea == len(g.heights) {
+		g.Warnings = append(g.Warnings, &Problem{Text: "no cell has data", Help: "export it again", Refuses: true})
+	}
+	if v.Enclosed > 0 {
+		g.Warnings = append(g.Warnings, problemf(0, otherHelp,
+			"voids without data are filled from the ground around them (%s)", wording.Counted(v.Enclosed, "cell")))
+	}
+	if v.Beyond > 0 {
+		g.Warnings = append(g.Warnings, problemf(0,
+			"if they are the sea, set them to 0, for example with: gdalwarp -dstnodata None -wo INIT_DEST=0 FILE out.tif",
+			"voids without data at the rim have no coast, so the ground is continued into them (%s)",
+			wording.Counted(v.Beyond, "cell")))
+	}
+	if v.Cliff > cliff {
+		g.Warnings = append(g.Warnings, problemf(0, "if some are land, use a file that covers it",
+			"voids without data at the rim have a coast and are read as the sea, but the ground beside them reaches %.0f m",
+			v.Cliff))
+	}
 }

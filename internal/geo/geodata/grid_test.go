@@ -37,14 +37,14 @@ func TestHeightsAreBilinearBetweenTheCentres(t *testing.T) {
 	for _, want := range []sim.Vec{
 		{X: 105, Y: 215, Z: 1}, {X: 125, Y: 205, Z: 6.5}, {X: 110, Y: 205, Z: 6}, {X: 110, Y: 210, Z: 3.75},
 		{X: 100, Y: 200, Z: 4}, {X: 110, Y: 220, Z: 1.5}, // the edge
-		{X: 125, Y: 215}, {X: 99, Y: 205}, {X: math.NaN()}, // missing, and outside
+		{X: 125, Y: 215}, {X: 99, Y: 205}, {X: math.NaN()}, // the sea, and outside
 	} {
 		if got := g.Height(want); got != want.Z {
 			t.Errorf("%v: got %v", want, got)
 		}
 	}
-	if got := fmt.Sprint(g.Warnings); got != "[line 7: a cell has no data, and is assumed to be at sea level]" {
-		t.Errorf("warnings: %s", got)
+	if len(g.Warnings) > 0 || g.Voids.Sea != 1 {
+		t.Errorf("got %v and %+v, want a cell of sea without a warning", g.Warnings, g.Voids)
 	}
 }
 
@@ -74,7 +74,7 @@ func badGrids() map[string]string {
 		with("ncols 3\nnrows 2", "ncols 2\nnrows 3"): "2 lines of 3 values, but the header has ncols 2 and nrows 3; swap them",
 		with("cellsize 10", "cellsize 1e-10"):        "out of range",
 		with("xllcorner 100", "xllcorner 1e13"):      "out of range",
-		with("6.5", "-32768"):                        `line 8: "-32768" is not a valid height; expected metres; if it marks missing data, declare it as NODATA_value`,
+		with("6.5", "-31000"):                        `line 8: "-31000" is not a valid height; expected metres; if it marks missing data, declare it as NODATA_value`,
 		with("6.5", "inf"):                           "is not a finite number",
 	}
 }

@@ -223,7 +223,7 @@ func TestMillionsOfEmptyRingsAreRefusedAtOnce(t *testing.T) {
 }
 
 func TestFilesEndInMetresOnAPlane(t *testing.T) {
-	const feet = `PROJCS["site",GEOGCS["g",DATUM["d",SPHEROID["s",6378137,298.257]]],PROJECTION["Polyconic"],UNIT["Foot",0.3048]]`
+	const feet = `LOCAL_CS["site",UNIT["Foot",0.3048]]`
 	for _, c := range []struct {
 		prj     string
 		line    []float64

@@ -52,21 +52,45 @@ func (g *Grid) covers(s spot) bool {
 	return s.u >= -0.5 && s.u <= float64(g.columns)-0.5 && s.v >= -0.5 && s.v <= float64(g.rows)-0.5
 }
 
-// Meets reports whether a box may overlap the grid.
-func (g *Grid) Meets(b sim.Box) bool {
-	if !g.Conversion.IsIdentity() {
-		// The box's point nearest to the grid's middle must lie within twice the grid's radius.
-		u, v := fp.Unfused(float64(g.columns)*g.dx/2), fp.Unfused(float64(g.rows)*g.dy/2)
-		x, y := g.Conversion.Forward(g.west+u, g.south+v)
-		if g.earth {
-			x -= fp.Unfused(360 * math.Round((x-fp.Unfused((b.Min.X+b.Max.X)/2))/360))
-		}
-		s := g.spotOf(min(max(x, b.Min.X), b.Max.X), min(max(y, b.Min.Y), b.Max.Y))
-		return fp.Norm(fp.Unfused(s.u*g.dx)-u, fp.Unfused(s.v*g.dy)-v) <= 2*fp.Norm(u+g.dx, v+g.dy)
+// landmarks yields positions all over the grid, up to its edges, in the coordinates of the run.
+func (g *Grid) landmarks(yield func(sim.Vec) bool) {
+	const pieces = 16
+	along := func(first, side float64, cells, piece int) float64 {
+		return first + fp.Unfused(side*(float64(cells*piece)/pieces-0.5))
 	}
-	low, high := g.spotOf(b.Min.X, b.Min.Y), g.spotOf(b.Max.X, b.Max.Y)
-	wraps := g.earth && (low.u > high.u || b.Max.X-b.Min.X > 180)
-	return high.v >= -0.5 && low.v <= float64(g.rows)-0.5 && (wraps || (high.u >= -0.5 && low.u <= float64(g.columns)-0.5))
+	for i := range pieces + 1 {
+		for j := range pieces + 1 {
+			x, y := g.Conversion.Forward(along(g.west, g.dx, g.columns, i), along(g.south, g.dy, g.rows, j))
+			if !math.IsNaN(x+y) && !yield(sim.Vec{X: x, Y: y}) {
+				return
+			}
+		}
+	}
+}
+
+// Bounds returns a box around the grid.
+func (g *Grid) Bounds() sim.Box { return boxOf(g.landmarks).bounds() }
+
+// Middle returns the position of the middle of the grid.
+func (g *Grid) Middle() sim.Vec {
+	centres := g.centres()
+	middle := centres.Min.Plus(centres.Max).Times(0.5)
+	x, y := g.Conversion.Forward(middle.X, middle.Y)
+	return sim.Vec{X: x, Y: y}
+}
+
+// Meets reports whether a box overlaps the grid, which may lie aslant in the coordinates of the
+// run. It tests the positions of the box that are nearest to the grid's landmarks.
+func (g *Grid) Meets(b sim.Box) bool {
+	for p := range g.landmarks {
+		if g.earth {
+			p = beside(b.Min.Plus(b.Max).Times(0.5), p)
+		}
+		if g.covers(g.spotOf(min(max(p.X, b.Min.X), b.Max.X), min(max(p.Y, b.Min.Y), b.Max.Y))) {
+			return true
+		}
+	}
+	return false
 }
 
 // Height returns the height of the ground below or above a position, in metres.
@@ -83,9 +107,8 @@ func (g *Grid) Height(p sim.Vec) float64 {
 func (g *Grid) Draw(b *sim.Builder) {
 	low := sim.Vec{X: math.Inf(1), Y: math.Inf(1)}
 	high := sim.Vec{X: math.Inf(-1), Y: math.Inf(-1)}
-	east := g.west + fp.Unfused(float64(g.columns-1)*g.dx)
-	north := g.south + fp.Unfused(float64(g.rows-1)*g.dy)
-	corners := [][2]float64{{g.west, g.south}, {east, g.south}, {g.west, north}, {east, north}}
+	c := g.centres()
+	corners := [][2]float64{{c.Min.X, c.Min.Y}, {c.Max.X, c.Min.Y}, {c.Min.X, c.Max.Y}, {c.Max.X, c.Max.Y}}
 	for _, corner := range corners {
 		x, y := g.Conversion.Forward(corner[0], corner[1])
 		low = sim.Vec{X: min(low.X, x), Y: min(low.Y, y)}

@@ -70,6 +70,8 @@ func since14() []correction {
 		row(v15, "classes and directions in files of lines", "road properties by their values", "map as a parameter"),
 		row(v15, "ends of lines that almost touch", "ends of lines across a gap", "map as a parameter"),
 		row(v15, "ferries", "ferry", "map as a parameter"),
+		row(v15, "the heights of voids in terrain", "voids of terrain"),
+		row(v15, "the projections of maps, and positions in their coordinates", "converted projection"),
 		row(v15, agedWaits, "random wait + fork"),
 		row(v15, "the launches, decays and later elements of satellites", "history of a satellite"),
 	}

@@ -11,6 +11,7 @@
 //
 //   - grids.go: the lengths of power lines, and the steps of hourly profiles
 //   - orbits.go: the model behind the elements of satellites, and their dates of decay
+//   - maps.go: the coordinates of maps and positions, and the sea beside a terrain
 //   - roads.go: the properties of roads that are drawn as lines
 package evidence
 

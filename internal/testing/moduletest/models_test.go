@@ -13,7 +13,7 @@ import (
 // modelLibraries lists the internal packages that built-in models and parts may import. Each holds
 // algorithms or readers that a user could write too, and gives no access to the engine.
 const modelLibraries = `
-internal/base/boxindex internal/base/spelling internal/geo/streets internal/geo/worldmap internal/geo/orbit
+internal/base/boxindex internal/base/spelling internal/geo/streets internal/geo/worldmap internal/geo/orbit internal/geo/voids
 internal/formats/filetype internal/rules/script internal/program/compat internal/base/feature
 internal/reading/quantity internal/reading/timetable internal/reading/wallclock internal/results/timeshares internal/base/warning internal/base/wording
 internal/base/gaplist internal/base/rounding internal/base/timeheap internal/reading/evidence

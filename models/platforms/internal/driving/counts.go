@@ -225,6 +225,9 @@ func (s *survey) locate(rows []countRow, windows []roads.Window, links *linkChoo
 	for i, row := range rows {
 		cell := s.cell(i)
 		choice, has := row.choice(onEarth)
+		if has["at"] {
+			choice.At = links.world.Locate(choice.At)
+		}
 		if !has["name"] && !has["way"] && !has["link"] && !has["at"] {
 			cell.Errorf("specify its link, from and to, way, name, or position: lat and lon on the earth, "+
 				"x and y on a plane", "the count has no location")
@@ -258,6 +261,9 @@ func (s *survey) sectionOf(
 	i int, row *countRow, links *linkChooser, onEarth bool,
 ) (roads.Section, bool) {
 	choice, has := row.choice(onEarth)
+	if has["at"] {
+		choice.At = links.world.Locate(choice.At)
+	}
 	place := choicePlace{
 		has: func(key string) bool { return has[key] },
 		at:  func(string) scenario.Node { return s.cell(i) },

@@ -285,7 +285,8 @@ func (r *demandReader) readTrips() {
 			incomplete = append(incomplete, cell())
 		}
 		if _, known := snapped[at]; !known {
-			j, distance := r.places.nearestJunction(at)
+			inSpace := r.slot.World().Locate(at)
+			j, distance := r.places.nearestJunction(inSpace)
 			if distance > farFromRoads {
 				far++
 				if far == 1 {
@@ -295,7 +296,7 @@ func (r *demandReader) readTrips() {
 						distance/1000)
 				}
 			}
-			snapped[at] = r.endAt(at, j)
+			snapped[at] = r.endAt(inSpace, j)
 		}
 		return snapped[at]
 	}

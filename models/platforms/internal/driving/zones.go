@@ -97,7 +97,7 @@ func (r *demandReader) readAreas() (areas []zone) {
 	table, rows := readEither(r, r.Zones, func(z earthZone) planeZone { return planeZone(z) })
 	r.failed = r.failed || !table.Rows.IsValid()
 	for i, z := range rows {
-		middle := sim.Vec{X: z.X, Y: z.Y}
+		middle := w.Locate(sim.Vec{X: z.X, Y: z.Y})
 		bounds := w.Space().Around(sim.Box{Min: middle, Max: middle}, z.Radius)
 		junctions := junctionsIn(bounds, func(at sim.Vec) bool {
 			return z.Radius > 0 && w.Space().Distance(middle, sim.Vec{X: at.X, Y: at.Y}) <= z.Radius

@@ -25,9 +25,9 @@ func GridService() platform.Part {
 	return platform.DefineService(platform.About{
 		Name: "grid", Role: platform.TerrainRole, Author: builtin.Author, Version: 1,
 		Summary: "terrain from a grid of heights",
-		Doc: "The ground is interpolated bilinearly between cell centres. It is at sea level outside the grid and where " +
-			"the grid has no data. Lines of sight are tested exactly, allowing for the curvature of the earth. An end " +
-			"point below the ground is treated as being on the ground.",
+		Doc: "The ground is interpolated bilinearly between cell centres, and is at sea level outside the grid. Cells without " +
+			"data are filled from the ground around them, unless they are the sea. Lines of sight are tested exactly, allowing " +
+			"for the curvature of the earth. An end point below the ground is treated as being on the ground.",
 		Example: "{is: grid, file: hills.asc}",
 	}, installGrid)
 }
