@@ -6,8 +6,8 @@ import (
 )
 
 type (
-	// Streets is a road network: Junctions, the directed Links between them, a Backdrop and a Credit
-	// for Builder.DrawBase, and Notes and Warnings about the file. It must not be changed.
+	// Streets is a road network: Junctions, the directed Links between them, a Backdrop and a
+	// Credit for Builder.DrawBase, and Notes and Warnings about the file. It must not be changed.
 	Streets = streets.Network
 	// Junction is a place where links meet or end. It has a unique Name, and a position At.
 	Junction = streets.Junction
@@ -24,12 +24,15 @@ type (
 // ReadStreets reads the roads for a profile: "cars", "bicycles" or "walking". The file may hold
 // OpenStreetMap data, lines in a format such as GeoJSON, osmnx edges, or TNTP. Positions are in the
 // given kind of space. A parameter that may name a Shapefile needs the tag geo:"yes".
+//
+// Pass each of the Warnings on, as in b.Warn(w.Code("doubtful-geography"), file.Name, "%v", w).
+// That refuses a file which would be misread, but lets stored runs open.
 func ReadStreets(file sim.File, space sim.SpaceKind, profile string) (*Streets, error) {
 	options := streets.Options{Profile: profile, Earth: space == sim.Earth}
 	network, err := options.Read(file.Data, nil)
 	if err != nil {
 		return nil, err
 	}
-	network.Warnings = append(network.Warnings, streets.DoubtsOf(network).WithoutMapping("oneway", "maxspeed", "lanes")...)
+	network.Warnings = append(network.Warnings, streets.DoubtsOf(network).WithoutMapping()...)
 	return network, nil
 }

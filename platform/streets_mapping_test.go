@@ -56,8 +56,11 @@ func TestPropertiesOfRoadsAreNotLostOrMisread(t *testing.T) {
 	for _, c := range []struct{ mapping, first, second, want string }{
 		{"", `"Direction": -1`, `"Direction": 0`, `city.geojson: {headings: {direction: oneway}}`},
 		{"", `"ONE_WAY": 1`, `"ONE_WAY": 2`, `{headings: {one_way: oneway}, values: {oneway: {1: "?", 2: "?"}}}`},
-		{"", `"oneway": "FT"`, `"oneway": ""`, `{values: {oneway: {FT: "?"}}}`},
-		{"", `"code": "FT"`, `"code": "TF"`, `"code" seems to give which streets are one-way`},
+		{"", `"oneway": "T"`, `"oneway": ""`, `{values: {oneway: {T: "?"}}}`},
+		{"", `"bus": "FT"`, `"bus": "TF"`, `"bus" seems to give which streets are one-way`},
+		{"", `"kind": "Local"`, `"kind": "Trail"`, `{headings: {kind: highway}, values: {highway: {Local: "?", Trail: "?"}}}`},
+		{`{join_within: "?"}`, ``, ``, `expected a length`},
+		{`{join_within: 1 km}`, ``, ``, `expected 0 m to 100 m`},
 		{"", `"SpeedLimit": 25`, `"SpeedLimit": 0`, `{headings: {speedlimit: maxspeed (UNIT)}, values: {maxspeed: {0: "?"}}}`},
 		{"", `"num_lanes": 2`, `"num_lanes": 4`, `{headings: {num_lanes: lanes}}`},
 		{"{headings: {v: maxspeed (UNIT)}}", `"v": 25`, `"v": 30`, `have no unit`},
@@ -78,6 +81,7 @@ func TestOtherPropertiesOfRoadsAreNoDirections(t *testing.T) {
 		{"", `"direction": 90`, `"direction": 270`},
 		{"", `"one_way": "no"`, `"one_way": null`},
 		{"{ignore: [Direction]}", `"Direction": 1`, `"Direction": -1`},
+		{"{ignore: [kind], join_within: 0 m}", `"kind": "steps"`, `"kind": "primary"`},
 	} {
 		city, links := cityCase(t, c.mapping, c.first, c.second)
 		if city.Load(); links() != "0>200 1x50, 200>0 1x50" {

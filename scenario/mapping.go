@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 
 	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/formats/filetype"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 
@@ -20,10 +21,12 @@ const (
 	valuesKey   = "values"
 	ignoreKey   = "ignore"
 	datesKey    = "dates"
+	// joinKey is for a file of roads that are lines.
+	joinKey = "join_within"
 )
 
 func mappingKeys() []string {
-	return []string{headingsKey, valuesKey, ignoreKey, datesKey, hiddenKey, totalsKey}
+	return []string{headingsKey, valuesKey, ignoreKey, datesKey, hiddenKey, totalsKey, joinKey}
 }
 
 // mappings holds the entries of the section.
@@ -197,6 +200,10 @@ func (b *binder) checkMapping(path string, n *node) bool {
 		b.add(order.At, join(path, datesKey),
 			faultf(choiceHelp(order.Text, "orders", dateOrders()), "unknown order of dates %s", order.Flow()))
 	}
+	name := strings.TrimPrefix(path, mappingsKey+".")
+	if gap := n.Present(joinKey); gap != nil && (isTableKey(name) || filetype.Table.Matches(name)) {
+		b.add(gap.At, join(path, joinKey), faultf("remove it", "this is for a file of lines, not for a table"))
+	}
 	b.checkRowChoices(path, n)
 	return b.count == before
 }
@@ -363,6 +370,8 @@ func mappingsSchema() object {
 				"description": "What happens to the hidden and filtered rows of a sheet."},
 			totalsKey: object{"enum": []string{noTotals},
 				"description": "Says that rows which look like totals are data."},
+			joinKey: object{"type": scalarTypes(),
+				"description": "For roads that are lines, the widest gap to close at the end of a line."},
 			valuesKey: each(each(text, ""), "For each column, what the table's values mean."),
 			ignoreKey: object{"type": append(scalarTypes(), "array", "null"), "items": text,
 				"description": "The headings of columns that are not to be read."},

@@ -96,3 +96,17 @@ templates:
 platforms: [{template: van, at: [0 m, 0 m]}]
 `, "r.json", lines).Run().Expect("way.max", 1200, 1e-6)
 }
+
+func TestAFerryCarriesADriverAtItsOwnSpeed(t *testing.T) {
+	lines := roadLines(`"route": "ferry", "duration": "0:00:20"`, "[0,0],[1000,0]", "", "[0,0],[0,100],[1000,100],[1000,0]")
+	expectDrive(t, 20, "roads: r.json", goEast, "r.json", lines)
+	expectDrive(t, 20, "roads: r.json, for: walking", goEast, "r.json", lines)
+	expectDrive(t, 60, "roads: r.json", goEast, "r.json", strings.Replace(lines, "0:00:20", "0:02", 1))
+}
+
+func TestADriverReadsClassesAndDirectionsByTheirValues(t *testing.T) {
+	const direct, round = "[0,0],[1000,0]", "[0,0],[0,1000],[1000,1000],[1000,0]"
+	expectDrive(t, 360, "roads: r.json", goEast, "r.json",
+		roadLines(`"osm_id": 1, "type": "steps"`, direct, `"osm_id": 2, "type": "residential"`, round))
+	expectDrive(t, 150, "roads: r.json", goEast, "r.json", roadLines(`"ONEWAY": "TF"`, direct, `"ONEWAY": "FT"`, round))
+}

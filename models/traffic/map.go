@@ -62,7 +62,7 @@ func (p Params) fromMap(b *sim.Builder) (*Params, error) {
 	for _, w := range network.Warnings {
 		b.Warn(w.Code(warning.DoubtfulGeography), "params.map", "%s: %v", p.Map.Name, w)
 	}
-	for _, doubt := range streets.DoubtsOf(network).WithoutMapping("oneway", "maxspeed") {
+	for _, doubt := range streets.DoubtsOf(network).WithoutMapping("lanes") {
 		b.Warn(warning.Refused, "params.map", "%s: %v", p.Map.Name, doubt)
 	}
 	b.Note("%s: %s; this model uses no lanes, traffic lights or turn restrictions",

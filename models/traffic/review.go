@@ -20,8 +20,6 @@ type review struct {
 	unused []bool
 	// wayBack maps the row of a two-way road to a later row that repeats the road in reverse.
 	wayBack map[int]int
-	// repeated lists the rows that repeat a two-way road.
-	repeated []int
 	// deadEnds lists the one-way roads that lead only to dead ends.
 	deadEnds []int
 	// into maps each junction to the rows of the roads that lead to it.
@@ -49,7 +47,6 @@ func reviewRoads(table []Road) *review {
 		if k := slices.IndexFunc(single[back], sameLength); k >= 0 {
 			r.wayBack[single[back][k]] = i
 			r.unused[i] = true
-			r.repeated = append(r.repeated, i)
 			single[back] = slices.Delete(single[back], k, k+1)
 		} else {
 			single[way] = append(single[way], i)
@@ -117,9 +114,6 @@ func (p *Params) Warnings() (warnings []sim.ParamError) {
 		}
 	}
 	traps, cutOff, hub := r.traps(p.Roads)
-	warn(warning.AssumedValue, r.repeated,
-		"is treated as the reverse direction of an earlier two-way road, and adds no lanes",
-		"for further lanes, list one-way roads")
 	warn(warning.RowsLeftOut, r.deadEnds, "is one-way to a dead end, and is not used",
 		"to use it, add a road out of the dead end, or make it two-way")
 	warn(warning.Unreachable, traps,
@@ -161,7 +155,7 @@ func (p *Params) shortRoad(r *review) []sim.ParamError {
 		}
 	}
 	if longest > 0 && longest < cellLength/2 {
-		reason := fmt.Sprintf("the longest road is %.4g m long, so lengths or positions seem to be "+
+		reason := warning.Markf(warning.Refused, "", "the longest road is %.4g m long, so lengths or positions seem to be "+
 			"degrees that are read as metres: put longitudes and latitudes in "+
 			"params.earth_junctions, and specify lengths in metres or omit them", longest)
 		return []sim.ParamError{{Path: "params.roads", Row: 1, Reason: reason}}

@@ -26,7 +26,7 @@ func messages(set ...string) string {
 func TestAnExportedMapGivesTheResultOfACleanOne(t *testing.T) {
 	want, _ := run(t, 100, modeltest.Table(t, "roads", triangle))
 	for rows, warning := range map[string]string{
-		"b,a,False,150.001\nc,b,False,150\na,c,False,150":     "adds no lanes (and 2 more like it)",
+		"b,a,False,150.001\nc,b,False,150\na,c,False,150":     "adds no lanes (3 rows)",
 		"a,north,True,150\nb,east,True,150\neast,far,True,75": "is one-way to a dead end, and is not used (and 2 more like it)",
 	} {
 		roads := modeltest.Table(t, "roads", triangle+rows)
@@ -69,6 +69,19 @@ func TestAMapHasOneWayStreetsForCars(t *testing.T) {
 		{"type": "LineString", "coordinates": [[300,0],[300,300],[0,0]]}`
 	if got := messages(modeltest.Table(t, "map", line)); !strings.Contains(got, "kept 3 links") {
 		t.Errorf("got %s, want one direction of the first street", got)
+	}
+}
+
+func TestAMapThatWouldBeMisreadIsRefused(t *testing.T) {
+	const line = `{"type": "Feature", "properties": {"class": "Walkway"},
+		"geometry": {"type": "LineString", "coordinates": [[0,0],[300,0]]}}`
+	if got := messages(modeltest.Table(t, "map", line)); !strings.Contains(got, "not for cars") {
+		t.Errorf("got %s, want a refusal", got)
+	}
+	_, err := scenario.Load("traffic", scenario.Options{Models: []sim.Model{Model()},
+		Set: []string{modeltest.Table(t, "roads", "from,to,length (m)\na,b,0.002")}})
+	if !strings.Contains(fmt.Sprint(err), "seem to be degrees") {
+		t.Errorf("got %v, want a refusal of lengths in degrees", err)
 	}
 }
 

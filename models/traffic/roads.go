@@ -47,6 +47,8 @@ type roads struct {
 	lanes []lane
 	// cells is the number of cells in all lanes.
 	cells int64
+	// repeated counts the rows that only give the way back of a two-way road.
+	repeated int
 }
 
 func newRoads(b *sim.Builder, p *Params) (*roads, error) {
@@ -74,6 +76,7 @@ func newRoads(b *sim.Builder, p *Params) (*roads, error) {
 	r := &roads{net: net, lanes: make([]lane, 2*len(table))}
 	exits, approaches := make([]int, net.Nodes()), make([]int, net.Nodes())
 	review := reviewRoads(table)
+	r.repeated = len(review.wayBack)
 	for i, e := range net.Edges() {
 		if e.Length == 0 {
 			count := len(slices.DeleteFunc(slices.Clone(net.Edges()), func(e sim.Arc) bool { return e.Length > 0 }))

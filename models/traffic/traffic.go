@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/feature"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -103,6 +104,9 @@ func setup(b *sim.Builder, p *Params) error {
 	r, err := newRoads(b, p)
 	if err != nil {
 		return err
+	}
+	if p.Map.Name == "" && r.repeated > 0 {
+		b.Note("params.roads: a two-way road that is listed again in reverse adds no lanes (%s)", wording.Counted(r.repeated, "row"))
 	}
 	b.SetSteps(sim.Second, sim.AllAtOnce)
 	b.AllowSpeculation()

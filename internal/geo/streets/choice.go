@@ -14,7 +14,8 @@ func (o Options) choice() osm.Choice {
 	}
 	return osm.Choice{
 		Way: func(w osm.Object) bool {
-			return w.Tag("highway") != "" || w.Tag("natural") == "coastline" || drawn(w)
+			return w.Tag("highway") != "" || isFerry(w.Tag("route")) || w.Tag("man_made") == "pier" ||
+				w.Tag("natural") == "coastline" || drawn(w)
 		},
 		Relation: func(r osm.Object) bool {
 			return strings.HasPrefix(r.Tag("type"), "restriction") || drawn(r)
@@ -39,7 +40,7 @@ func (o Options) checkVertices(d *osm.Data) error {
 	trial := builder{Options: o} // takes the warnings, which meshOf gives again
 	steps := 0
 	for _, w := range d.Ways {
-		if w.Tag("highway") == "" || trial.lanesOf(withTag(w.Tag, "capacity", "")) == [2]lane{} {
+		if tag := wayTags(&w, nil); tag("highway") == "" || trial.lanesOf(tag) == [2]lane{} {
 			continue
 		}
 		for i := 1; i < len(w.Nodes); i++ {

@@ -3,7 +3,6 @@ package streets
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -13,26 +12,31 @@ import (
 	"github.com/simnode/simnode/internal/reading/evidence"
 )
 
-// This file finds the properties of a file of lines that would be lost or misread, and proposes the
-// mapping that settles them.
+// This file words the doubts about a file of lines, and proposes the mapping that settles them.
 
 const (
 	// toFillIn and unitToFillIn are the blanks of a proposal.
 	toFillIn     = "?"
 	unitToFillIn = "UNIT"
 	// maxListed bounds the values or properties that a message lists.
-	maxListed = 40
+	maxListed = 60
 )
 
-// Doubts are the open questions about the properties of a file of lines.
+// Doubts are the open questions about a file of lines.
 type Doubts struct {
 	List []Doubt
 	// proposal is the file's mapping, with a blank for each answer.
 	proposal Mapping
 }
 
-// Doubt is a question about one tag.
-type Doubt struct{ tag, text string }
+// Doubt is a question about one tag, or about JoinKey.
+type Doubt struct {
+	tag, text string
+	// edit says how to settle the doubt in the file, for a model without mappings.
+	edit string
+	// isOfProperty is unset for a doubt about the shapes of the lines.
+	isOfProperty bool
+}
 
 // DoubtsOf returns the doubts about the file of a network.
 func DoubtsOf(n *Network) Doubts { return n.doubts }
@@ -54,17 +58,20 @@ func (d Doubts) Help(key string) string {
 			hints = append(hints, hint)
 		}
 	}
-	hints = append(hints, "list a property that means something else under ignore instead",
+	if slices.ContainsFunc(d.List, func(doubt Doubt) bool { return doubt.isOfProperty }) {
+		hints = append(hints, "list a property that means something else under ignore instead")
+	}
+	hints = append(hints,
 		fmt.Sprintf(`complete this mapping and put it into the scenario's section "mappings": %s%s`, key, d.proposal.flow()))
 	return strings.Join(hints, "; ")
 }
 
-// WithoutMapping returns the doubts about some tags, for a model whose files have no mappings.
-func (d Doubts) WithoutMapping(tags ...string) (problems []*geodata.Problem) {
+// WithoutMapping returns the doubts as refusals, for a model whose files have no mappings. It
+// leaves out those about the tags that the model does not use.
+func (d Doubts) WithoutMapping(unused ...string) (problems []*geodata.Problem) {
 	for _, doubt := range d.List {
-		if slices.Contains(tags, doubt.tag) {
-			help := fmt.Sprintf("in the file, remove the property or give it the name and values of a tag: %s", allowedValues(doubt.tag))
-			problems = append(problems, &geodata.Problem{Text: doubt.text, Help: help})
+		if !slices.Contains(unused, doubt.tag) {
+			problems = append(problems, &geodata.Problem{Text: doubt.text, Help: doubt.edit, Refuses: true})
 		}
 	}
 	return problems
@@ -73,7 +80,7 @@ func (d Doubts) WithoutMapping(tags ...string) (problems []*geodata.Problem) {
 func allowedValues(tag string) string {
 	switch baseOf(tag) {
 	case "oneway":
-		return "oneway is yes along the line, -1 against it, or no"
+		return "oneway is yes along the line, -1 against it, no for both ways, or closed"
 	case "maxspeed":
 		return `maxspeed is a number in km/h or mph, 0 if closed, or "" if unknown`
 	case "lanes":
@@ -81,73 +88,33 @@ func allowedValues(tag string) string {
 	case "capacity":
 		return `capacity is in vehicles per hour, 0 if closed, or "" if unknown`
 	case "highway":
-		return "highway is a class such as motorway, primary, residential, service or footway, or no for what is no road"
+		return "highway is a class such as motorway, primary, residential, service, footway or ferry, or no for what is no road"
+	case JoinKey:
+		return fmt.Sprintf("%s is the widest gap to close, such as 2 m, or %g m if the gaps are real", JoinKey, usualJoin)
 	}
 	return ""
 }
 
-// inquiry collects the doubts about one file.
-type inquiry struct {
-	Doubts
-	mapping Mapping
-	// columns holds the properties of the lines, by name.
-	columns []*evidence.Column
-	// values holds the different values of each property, in order.
-	values map[string][]string
-}
-
-func (m Mapping) doubts(f *geodata.File, profile string) Doubts {
-	isOSM := f.IsOSM || slices.ContainsFunc(f.Features, func(f geodata.Feature) bool {
-		return first(f.Tag, "osm_id", "osmid", "@id") != ""
-	})
-	if isOSM && len(m.all()) == 0 {
-		return Doubts{} // Its tags have known meanings, and every real map has a few odd values.
-	}
-	q := inquiry{mapping: m, columns: propertiesOf(f), values: map[string][]string{}}
-	for _, c := range q.columns {
-		q.values[c.Name] = c.Values()
-	}
-	q.proposal = Mapping{slices.Clone(m.renamings), slices.Clone(m.replacements), m.ignored}
-	for _, r := range m.all() {
-		q.checkMapped(r)
-	}
-	if isOSM || profile == Walking {
-		return q.Doubts
-	}
-	q.lookFor("oneway", evidence.OneWay)
-	if profile == Cars {
-		q.lookFor("maxspeed", evidence.SpeedLimit)
-		q.lookFor("lanes", evidence.Lanes)
-	}
-	return q.Doubts
-}
-
-// propertiesOf returns the properties of the lines, by name.
-func propertiesOf(f *geodata.File) []*evidence.Column {
-	columns := map[string]*evidence.Column{}
-	for _, feature := range f.Features {
-		if len(feature.Lines) == 0 {
-			continue
-		}
-		for property, value := range feature.Properties {
-			if columns[property] == nil {
-				columns[property] = &evidence.Column{Name: property}
-			}
-			columns[property].Add(plainValue(single(value)))
-		}
-	}
-	byName := func(a, b *evidence.Column) int { return strings.Compare(a.Name, b.Name) }
-	return slices.SortedFunc(maps.Values(columns), byName)
-}
-
-func (q *inquiry) add(tag, format string, args ...any) {
-	q.List = append(q.List, Doubt{tag, fmt.Sprintf(format, args...)})
+func (d *Doubts) add(tag, format string, args ...any) {
+	edit := "in the file, remove the property or give it the name and values of a tag: " + allowedValues(tag)
+	d.List = append(d.List, Doubt{tag, fmt.Sprintf(format, args...), edit, true})
 }
 
 // checkMapped checks a property that the mapping names.
 func (q *inquiry) checkMapped(r renaming) {
-	if _, exists := q.values[r.property]; !exists {
-		properties := wording.Abridge(slices.Sorted(maps.Keys(q.values)), maxListed)
+	text, isListed := q.mapping.meaning(r, "")
+	if !q.isClear(r, "") {
+		q.add(r.tag, "an empty %s cannot mean %s", r.tag, flaw.Quote(text))
+	}
+	if isListed && r.property == r.tag && q.column(r.property) == nil {
+		return // The mapping gives all lines a value.
+	}
+	if q.column(r.property) == nil {
+		var properties []string
+		for _, c := range q.columns {
+			properties = append(properties, c.Name)
+		}
+		properties = wording.Abridge(properties, maxListed)
 		q.add("", "no line has the property %s (they have: %s)", flaw.Quote(r.property), strings.Join(properties, ", "))
 		return
 	}
@@ -164,40 +131,55 @@ func (q *inquiry) checkValues(r renaming) {
 	}
 }
 
-// lookFor asks about the properties that plainly hold what a tag means, unless the file has that
-// tag. The proposal takes the first of them.
-func (q *inquiry) lookFor(tag string, meaning evidence.Topic) {
-	if q.mapping.touches(tag) {
+// askAbout asks about the properties that seem to hold what a tag means, if there are any. The
+// proposal takes the one that most lines have.
+func (q *inquiry) askAbout(tag string, topic evidence.Topic, found []*evidence.Column) {
+	if len(found) == 0 {
 		return
 	}
-	if len(q.values[tag]) > 0 && q.isFree(tag) {
-		if tag == "oneway" {
-			q.checkValues(renaming{property: tag, tag: tag})
-		}
-		return
+	slices.SortStableFunc(found, func(a, b *evidence.Column) int { return b.Filled() - a.Filled() })
+	var names []string
+	for _, c := range found {
+		names = append(names, flaw.Quote(c.Name))
 	}
-	var found, names []string
-	for _, c := range evidence.Roads().Find(meaning, q.columns) {
-		isTag := strings.Contains(c.Name, ":")
-		if !isTag && q.isFree(c.Name) {
-			found = append(found, c.Name)
-			names = append(names, flaw.Quote(c.Name))
-		}
-	}
-	if found == nil {
-		return
-	}
-	q.add(tag, "the property %s seems to give %s, but is not read", strings.Join(names, " or "), meaning)
-	r := renaming{property: found[0], tag: tag}
+	q.add(tag, "the property %s seems to give %s, but is not read",
+		strings.Join(wording.Abridge(names, maxListed), " or "), topic)
+	r := renaming{property: found[0].Name, tag: tag}
 	q.proposal.renamings = append(q.proposal.renamings, r)
-	q.askForUnit(r)
-	q.askForValues(r)
+	// The codes that will be read once the proposal is accepted need no blanks.
+	trial := *q
+	trial.mapping = q.mapping.clone()
+	if tag == "oneway" {
+		trial.readCodes(r)
+	}
+	trial.askForUnit(r)
+	trial.askForValues(r)
+	q.proposal = trial.proposal
 }
 
-// isFree reports whether the mapping says nothing about a property.
-func (q *inquiry) isFree(property string) bool {
-	isRenamed := func(r renaming) bool { return r.property == property }
-	return !slices.Contains(q.mapping.ignored, property) && !slices.ContainsFunc(q.mapping.renamings, isRenamed)
+// askAboutShapes raises a doubt if the lines may be directions, or many dead ends almost touch a
+// line.
+func (q *inquiry) askAboutShapes(s shapes, profile string) {
+	hasDoubt := slices.ContainsFunc(q.List, func(d Doubt) bool { return d.tag == "oneway" })
+	if evidence.ListsDirections(s.paired, s.lone) && profile != Walking && !hasDoubt {
+		q.List = append(q.List, Doubt{
+			tag: "oneway",
+			text: fmt.Sprintf("%d lines have a reversed duplicate, so the other %d may be one-way streets",
+				s.paired, s.lone),
+			edit: "give the lines the property oneway: " + allowedValues("oneway"),
+		})
+		q.proposal.Replace("oneway", "", toFillIn)
+	}
+	if count, metres := evidence.MissedJunctions(s.gaps, s.deadEnds); count > 0 && q.mapping.joinWithin == "" {
+		q.List = append(q.List, Doubt{
+			tag: JoinKey,
+			text: fmt.Sprintf("%d of %d dead ends lie within %g m of another line, but only gaps of up to %g m are closed",
+				count, s.deadEnds, metres, usualJoin),
+			edit: "snap the ends to the lines in a GIS, or give the lines whose dead ends are real " +
+				"the property noexit with the value yes",
+		})
+		q.proposal.joinWithin = toFillIn
+	}
 }
 
 // askForUnit leaves a blank for the unit of a renamed speed, and reports whether it needs one.
@@ -206,7 +188,7 @@ func (q *inquiry) askForUnit(r renaming) bool {
 		text, _ := q.mapping.meaning(r, value)
 		return isNumber(text) && !isZero(text)
 	}
-	if baseOf(r.tag) != "maxspeed" || r.property == r.tag || !slices.ContainsFunc(q.values[r.property], isBare) {
+	if baseOf(r.tag) != "maxspeed" || r.property == r.tag || !slices.ContainsFunc(q.column(r.property).Values(), isBare) {
 		return false
 	}
 	q.proposal.renamings[slices.Index(q.proposal.renamings, r)].unit = unitToFillIn
@@ -216,9 +198,9 @@ func (q *inquiry) askForUnit(r renaming) bool {
 // askForValues leaves a blank for each value of a property that is unclear, and returns the first.
 func (q *inquiry) askForValues(r renaming) (unclear string) {
 	var unlisted, blanks []string
-	for _, value := range q.values[r.property] {
-		text, isListed := q.mapping.meaning(r, value)
-		isClear := isClearValue(r, text, isListed)
+	for _, value := range q.column(r.property).Values() {
+		_, isListed := q.mapping.meaning(r, value)
+		isClear := q.isClear(r, value)
 		if !isClear {
 			unclear = cmp.Or(unclear, value)
 		}
@@ -238,25 +220,30 @@ func (q *inquiry) askForValues(r renaming) (unclear string) {
 	return unclear
 }
 
-// isClearValue reports whether a tag can take a value. isListed is set if the user has written it.
-func isClearValue(r renaming, text string, isListed bool) bool {
+// isDirection reports whether a text is a value of the tag oneway.
+func isDirection(text string) bool {
+	_, ok := geodata.Direction(func(string) string { return text })
+	return ok || text == "reversible" || text == "alternating" || text == evidence.Closed
+}
+
+// isClear reports whether a value of a property has a meaning for the property's tag.
+func (q *inquiry) isClear(r renaming, value string) bool {
+	text, isListed := q.mapping.meaning(r, value)
 	if text == "" || text == toFillIn {
 		return text == ""
 	}
 	isOwn := isListed || r.property == r.tag
 	switch baseOf(r.tag) {
 	case "oneway":
-		_, ok := geodata.Direction(func(string) string { return text })
 		isLetter := len(text) == 1 && !isNumber(text) // T is true in some files, and "to" in others.
-		return (ok && (isOwn || !isLetter)) || text == "reversible" || text == "alternating"
+		return isDirection(text) && (isListed || !isLetter || (isOwn && strings.EqualFold(text, "b")))
 	case "maxspeed":
 		_, ok := geodata.SpeedLimit(text)
 		return (ok || zoneSpeed(text) > 0) && (isOwn || !isZero(text))
 	case "lanes", "capacity":
 		return isNumber(text) && text[0] != '-' && (isOwn || !isZero(text))
 	case "highway":
-		speed, _, _ := class(text)
-		return speed > 0 || isKnownNonRoad(text)
+		return isKnownClass(text) || (isListed && isKnownNonRoad(text))
 	}
 	return true
 }

@@ -7,10 +7,12 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/geo/osm"
+	"github.com/simnode/simnode/internal/reading/evidence"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -24,53 +26,166 @@ type lineReader struct {
 	twoWay []*geodata.Feature
 	// pairs holds the road of each pair of twins.
 	pairs map[[2]*geodata.Feature]int32
+	// ends holds the vertices at the ends of the lines, except of those with the tag noexit.
+	ends []int32
 }
 
-// FromLines joins the lines of a file where they share a vertex, after translating their properties.
-// If a line has a highway class of its own, the file is taken for an extract of OpenStreetMap. The
-// links of a run are read as they are.
+// shapes is what the shapes of the lines show about a file.
+type shapes struct {
+	*joiner
+	// paired counts the lines that have a twin, and lone the other two-way lines without a
+	// direction.
+	paired, lone int
+}
+
+// lineFile is a file of lines whose properties are tags, and how to read it.
+type lineFile struct {
+	*geodata.File
+	// isExtract is set if the lines have OpenStreetMap's classes. Only their largest part is kept.
+	isExtract bool
+	// hasOthers is set if a line without a class may be something other than a road.
+	hasOthers bool
+	// joinWithin is the widest gap to close, in metres.
+	joinWithin float64
+}
+
+// FromLines joins the lines of a file where they share a vertex or an end touches a line, after
+// translating their properties. The links of a run are read as they are.
 func (o Options) FromLines(f *geodata.File, m Mapping) (*Network, error) {
-	translated := m.translate(f)
-	extract := !m.touches("highway") && slices.ContainsFunc(translated.Features, func(f geodata.Feature) bool {
-		return featureTags(&f)("highway") != ""
-	})
-	network, err := o.joinLines(translated, extract)
-	if err == nil && !slices.ContainsFunc(f.Features, isLink) {
-		network.doubts = m.doubts(f, o.Profile)
+	if slices.ContainsFunc(f.Features, isLink) {
+		return o.build(func(b *builder) error {
+			b.conversion = f.Conversion
+			b.Warnings = slices.Clone(f.Warnings)
+			return b.readLinks(m.translate(f).Features, m.lineFile(f).joinWithin)
+		})
 	}
-	return network, err
+	overture := isOverture(f)
+	if overture {
+		f = fromOverture(f, o.Earth)
+	}
+	q := inquire(f, m, o.Profile)
+	network, found, err := o.joinLines(q.lineFile(f, m))
+	if err != nil && (overture || len(q.notes)+len(q.List) > 0) {
+		// The cause may be a property that was misunderstood. A doubt names it and has a remedy.
+		network, found, _ = o.joinLines(q.giveUp(f, m, err))
+	}
+	if network == nil {
+		return nil, err
+	}
+	q.askAboutShapes(found, o.Profile)
+	network.doubts = q.Doubts
+	network.Notes = slices.Concat(q.notes, network.Notes)
+	if overture || len(q.notes) > 0 {
+		network.use(feature.RoadProperties)
+	}
+	return network, nil
 }
 
-func (o Options) joinLines(f *geodata.File, extract bool) (*Network, error) {
-	return o.build(func(b *builder) error {
-		b.conversion = f.Conversion
-		b.Warnings = slices.Clone(f.Warnings)
-		if slices.ContainsFunc(f.Features, isLink) {
-			return b.readLinks(f.Features)
+// lineFile returns a file as the mapping alone has it read.
+func (m Mapping) lineFile(f *geodata.File) lineFile {
+	l := lineFile{File: f, joinWithin: usualJoin}
+	if m.joinWithin != "" {
+		l.joinWithin = m.widestGap
+	}
+	hasClass := func(f geodata.Feature) bool {
+		return slices.ContainsFunc([]string{"highway", "fclass"}, func(key string) bool {
+			return f.Tag(key) != "" && m.leaves(key)
+		})
+	}
+	l.isExtract = !m.touches("highway") && slices.ContainsFunc(f.Features, hasClass)
+	l.hasOthers = l.isExtract
+	return l
+}
+
+// lineFile returns the file with all that the inquiry has found. given is the user's mapping.
+func (q *inquiry) lineFile(f *geodata.File, given Mapping) lineFile {
+	l := given.lineFile(f)
+	if q.classes != nil {
+		l.isExtract, l.hasOthers = true, q.FromOSM
+	}
+	if len(q.notes) > 0 {
+		given = q.mapping
+	}
+	l.File = given.translate(f)
+	return l
+}
+
+// giveUp returns the file without classes, and makes sure that it is refused.
+func (q *inquiry) giveUp(f *geodata.File, given Mapping, cause error) lineFile {
+	if len(q.List) == 0 {
+		q.add("highway", "%s", strings.Join(append(q.notes, cause.Error()), ", and "))
+		if q.classes != nil {
+			q.proposal.Ignore(q.classes.Name)
 		}
-		r := lineReader{
-			builder: b,
-			index:   map[[2]int64]int32{},
-			pairs:   map[[2]*geodata.Feature]int32{},
+	}
+	plain := Mapping{ignored: []string{"highway", "fclass"}}
+	l := given.lineFile(f)
+	l.File, l.isExtract, l.hasOthers = plain.translate(given.translate(f)), false, false
+	return l
+}
+
+func (o Options) joinLines(f lineFile) (network *Network, found shapes, err error) {
+	network, err = o.build(func(b *builder) error {
+		unused := *b
+		r := b.meshOfLines(f, f.Features)
+		joins := findJoins(&r.mesh, r.ends, b.Earth, f.joinWithin)
+		if joins.joined > 0 {
+			mended := joins.mend(f.Features, r.index)
+			*b = unused
+			r = b.meshOfLines(f, mended)
+			b.use(feature.JoinedEnds)
 		}
-		b.findBlankKeys(f.Features)
-		r.addFeatures(f.Features, extract)
-		r.noteTwins()
-		if !extract {
-			b.noteLookalikes(f)
+		r.pinTurningPoints()
+		found.joiner = joins
+		found.paired, found.lone = r.countTwins()
+		b.noteShapes(found)
+		if !f.isExtract {
+			b.noteLookalikes(f.File)
 		}
 		if err := b.addMesh(&r.mesh); err != nil {
 			return err
 		}
-		if !extract {
+		if !f.isExtract {
 			b.orderJunctions()
 		}
 		if err := b.connect(); err != nil {
 			return err
 		}
 		// Lines that are all one-way, such as a single motorway, have no largest part to keep.
-		return b.keepLargest(extract && b.longestPart() != 0)
+		return b.keepLargest(f.isExtract && b.longestPart() != 0)
 	})
+	return network, found, err
+}
+
+func (b *builder) meshOfLines(f lineFile, features []geodata.Feature) *lineReader {
+	b.conversion = f.Conversion
+	b.Warnings = slices.Clone(f.Warnings)
+	r := &lineReader{
+		builder: b,
+		index:   map[[2]int64]int32{},
+		pairs:   map[[2]*geodata.Feature]int32{},
+	}
+	b.findBlankKeys(features)
+	r.addFeatures(features, f.hasOthers)
+	return r
+}
+
+func (b *builder) noteShapes(s shapes) {
+	if s.paired > 0 {
+		b.notef("%d lines have a reversed duplicate, so each is treated as one direction", s.paired)
+	}
+	j := s.joiner
+	if j.joined > 0 {
+		b.notef("joined the ends of lines at %s within %g m of another line",
+			wording.Counted(j.joined, "place"), j.within)
+	}
+	if len(j.gaps) > 0 {
+		b.notef("%d of %d dead ends lie within %d m of another line, and are not joined to it",
+			len(j.gaps), j.deadEnds, evidence.NearMiss)
+	}
+	if j.isCrowded {
+		b.losef("joined the lines only where they share a vertex, since too many lie on each other")
+	}
 }
 
 func (r *lineReader) vertexAt(at sim.Vec) int32 {
@@ -87,7 +202,7 @@ func (r *lineReader) vertexAt(at sim.Vec) int32 {
 	return v
 }
 
-func (r *lineReader) addFeatures(features []geodata.Feature, extract bool) {
+func (r *lineReader) addFeatures(features []geodata.Feature, hasOthers bool) {
 	var others, barred int
 	for i := range features {
 		f := &features[i]
@@ -99,7 +214,7 @@ func (r *lineReader) addFeatures(features []geodata.Feature, extract bool) {
 		if tag("highway") == "traffic_signals" && len(f.Points) > 0 {
 			v := r.vertexAt(f.Points[0])
 			r.vertices[v].signal = r.signalOf(tag)
-		} else if len(f.Lines) == 0 || (extract && tag("highway") == "" && !isPlain(f)) {
+		} else if len(f.Lines) == 0 || (hasOthers && tag("highway") == "" && !isPlain(f)) {
 			others++
 		} else if lanes := r.rowLanes(tag); lanes == [2]lane{} {
 			barred++
@@ -120,6 +235,7 @@ func (r *lineReader) addFeatures(features []geodata.Feature, extract bool) {
 // junctions keep their numbers.
 func (r *lineReader) addLines(f *geodata.Feature, lanes [2]lane) {
 	tag := featureTags(f)
+	lanes = r.withDuration(lanes, tag, r.lengthOf(f))
 	open := r.withoutZeros(tag, lanes)
 	if open != lanes {
 		r.losses.closed++
@@ -138,6 +254,19 @@ func (r *lineReader) addLines(f *geodata.Feature, lanes [2]lane) {
 				r.addStep(from, to, road)
 			}
 		}
+		if len(line) > 1 && tag("noexit") != "yes" {
+			r.ends = append(r.ends, r.vertexAt(line[0]), r.vertexAt(line[len(line)-1]))
+		}
+	}
+}
+
+// lengthOf returns a function that measures the lines of a feature.
+func (b *builder) lengthOf(f *geodata.Feature) func() float64 {
+	return func() (metres float64) {
+		for _, line := range f.Lines {
+			metres += b.length(line...)
+		}
+		return metres
 	}
 }
 
@@ -175,37 +304,42 @@ func (r *lineReader) pairedRoad(pair [2]*geodata.Feature) road {
 		if len(ways) == 0 { // Only in OpenStreetMap are the lanes those of both directions.
 			tag = withTag(tag, "oneway", "yes")
 		}
-		own := r.roadOf(r.withoutZeros(tag, r.rowLanes(tag)), tag, ways)
+		lanes := r.withDuration(r.rowLanes(tag), tag, r.lengthOf(f))
+		own := r.roadOf(r.withoutZeros(tag, lanes), tag, ways)
 		paired.lanes[side] = own.lanes[0]
 		paired.ways[side] = ways
 		paired.noFrontage = paired.noFrontage && own.noFrontage
 		paired.motorway = paired.motorway || own.motorway
+		paired.isOffGround = paired.isOffGround || own.isOffGround
 	}
 	r.losses = before
 	return paired
 }
 
-// noteTwins counts the twins. Where most lines have one, the others may be meant as one-way.
-func (r *lineReader) noteTwins() {
-	paired := map[*geodata.Feature]bool{}
+// pinTurningPoints keeps the junction at the end of a street that is drawn as two one-way lines.
+// They would otherwise become one link, out and back.
+func (r *lineReader) pinTurningPoints() {
+	for _, end := range r.ends {
+		if v := &r.vertices[end]; r.runsThrough(v) && r.steps[v.exits[0]].to == r.steps[v.exits[1]].to {
+			v.pinned = true
+			r.use(feature.RoadProperties)
+		}
+	}
+}
+
+// countTwins returns the fields paired and lone of shapes.
+func (r *lineReader) countTwins() (paired, lone int) {
+	isPaired := map[*geodata.Feature]bool{}
 	for pair := range r.pairs {
-		paired[pair[0]] = true
-		paired[pair[1]] = true
+		isPaired[pair[0]] = true
+		isPaired[pair[1]] = true
 	}
-	if len(paired) == 0 {
-		return
-	}
-	r.notef("%d lines have a reversed duplicate, so each is treated as one direction", len(paired))
-	lone := 0
 	for _, f := range r.twoWay {
-		if f != nil && !paired[f] && f.Tag("oneway") == "" {
+		if f != nil && !isPaired[f] && f.Tag("oneway") == "" {
 			lone++
 		}
 	}
-	if lone > 0 && lone < len(paired) {
-		r.losef("treated %s without a reversed duplicate as two-way (set oneway to be sure)",
-			wording.Counted(lone, "line"))
-	}
+	return len(isPaired), lone
 }
 
 // findBlankKeys finds the properties that are 0 in all lines. Such a column was never filled in.
@@ -297,8 +431,10 @@ func isPlain(f *geodata.Feature) bool {
 // featureTags returns the properties of a feature under the keys of OpenStreetMap.
 func featureTags(f *geodata.Feature) tags {
 	return func(key string) string {
-		if key == "highway" {
-			return single(first(f.Tag, "highway", "fclass"))
+		if key == "highway" && isFerry(f.Tag("route")) {
+			return f.Tag("route")
+		} else if key == "highway" {
+			return classOf(single(first(f.Tag, "highway", "fclass")))
 		}
 		return single(f.Tag(key))
 	}

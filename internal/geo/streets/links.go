@@ -4,9 +4,14 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
+	"sync"
 
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/boxindex"
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/internal/geo/geodata"
@@ -78,6 +83,7 @@ func (f *linkFeature) link(b *builder) Link {
 		NoFrontage: !f.flag("frontage", true),
 		Local:      f.flag("local", false),
 		OtherNames: f.Tag("other_names"),
+		ferry:      f.flag("ferry", false),
 	}
 	l.Length = f.number("length_m", b.length(l.Shape...))
 	l.FreeTime = f.number("free_time_s", l.Length/usualSpeed)
@@ -99,9 +105,9 @@ func (f *linkFeature) turns() linkTurns {
 }
 
 // readLinks reads the links that simnode has written, to which a user may have added lines.
-func (b *builder) readLinks(features []geodata.Feature) error {
+func (b *builder) readLinks(features []geodata.Feature, joinWithin float64) error {
 	junction := b.addJunctions()
-	nameAt := b.junctionNames(features)
+	nameAt := b.junctionNames(features, joinWithin)
 	var turns []linkTurns
 	var others, closed, added int
 	for i := range features {
@@ -121,7 +127,11 @@ func (b *builder) readLinks(features []geodata.Feature) error {
 		}
 		end := func(key string, at sim.Vec) int32 {
 			known := len(b.Junctions)
-			j := junction(cmp.Or(f.Tag(key), nameAt(at)))
+			name := f.Tag(key)
+			if name == "" {
+				name = nameAt(at)
+			}
+			j := junction(name)
 			if int(j) == known {
 				b.Junctions[j].At = at
 			}
@@ -154,21 +164,41 @@ func (b *builder) readLinks(features []geodata.Feature) error {
 	return b.finishLinks(turns)
 }
 
-// junctionNames returns a function that names the junction at the end of a line without names.
-func (b *builder) junctionNames(features []geodata.Feature) func(at sim.Vec) string {
+// junctionNames returns a function that names the junction at the end of a line without names: the
+// nearest that lies within so many metres, or else a new one.
+func (b *builder) junctionNames(features []geodata.Feature, within float64) func(at sim.Vec) string {
 	names := map[[2]int64]string{}
+	var ends []sim.Vec
 	for _, f := range features {
-		if isLink(f) && len(f.Lines) == 1 && len(f.Lines[0]) > 0 {
-			line := f.Lines[0]
+		if len(f.Lines) == 0 || len(f.Lines[0]) == 0 {
+			continue
+		}
+		line := slices.Concat(f.Lines...)
+		ends = append(ends, line[0], line[len(line)-1])
+		if isLink(f) && len(f.Lines) == 1 {
 			names[geodata.VertexKey(line[0], b.Earth)] = f.Tag("from")
 			names[geodata.VertexKey(line[len(line)-1], b.Earth)] = f.Tag("to")
 		}
 	}
+	index := sync.OnceValue(func() *boxindex.Index {
+		return new(boxindex.New(len(ends), func(i int) boxindex.Box { return boxindex.At(ends[i].X, ends[i].Y) }))
+	})
 	return func(at sim.Vec) string {
 		key := geodata.VertexKey(at, b.Earth)
-		if names[key] == "" {
-			names[key] = fmt.Sprintf("%.9g %.9g", at.X, at.Y)
+		if names[key] != "" {
+			return names[key]
 		}
+		nearest, least := "", math.Inf(1)
+		visitAlong(index(), at, at, within, b.Earth, func(i int) {
+			name, gap := names[geodata.VertexKey(ends[i], b.Earth)], fp.Norm(offset(at, ends[i], b.Earth))
+			if name != "" && gap <= within && cmp.Or(cmp.Compare(gap, least), cmp.Compare(name, nearest)) < 0 {
+				nearest, least = name, gap
+			}
+		})
+		if nearest != "" {
+			b.use(feature.JoinedEnds)
+		}
+		names[key] = cmp.Or(nearest, fmt.Sprintf("%.9g %.9g", at.X, at.Y))
 		return names[key]
 	}
 }

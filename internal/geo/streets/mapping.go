@@ -1,6 +1,7 @@
 package streets
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -16,6 +17,30 @@ type Mapping struct {
 	renamings    []renaming
 	replacements []replacement
 	ignored      []string
+	// joinWithin is the value of JoinKey as it was written, or empty.
+	joinWithin string
+	// widestGap is that value in metres.
+	widestGap float64
+}
+
+// JoinKey is the key of a mapping that gives the widest gap to close at the end of a line.
+const JoinKey = "join_within"
+
+// JoinWithin sets the value of JoinKey.
+func (m *Mapping) JoinWithin(text string, metres float64) *flaw.Flaw {
+	if !(metres >= 0 && metres <= maxJoin) {
+		return &flaw.Flaw{Text: "the gap is out of range", Help: fmt.Sprintf("expected 0 m to %d m", maxJoin)}
+	}
+	m.joinWithin, m.widestGap = text, metres
+	return nil
+}
+
+// clone returns a mapping that can grow without a change to m.
+func (m Mapping) clone() Mapping {
+	m.renamings = slices.Clone(m.renamings)
+	m.replacements = slices.Clone(m.replacements)
+	m.ignored = slices.Clone(m.ignored)
+	return m
 }
 
 // renaming says which tag a property stands for. unit is that of the plain numbers of a speed.
@@ -29,7 +54,7 @@ type replacement struct{ key, value, meaning string }
 func mappableTags() []string {
 	return []string{"oneway", "maxspeed", "lanes", "capacity", "highway", "name", "ref", "junction",
 		"bridge", "tunnel", "access", "vehicle", "motor_vehicle", "motorcar", "bicycle", "foot",
-		"service", "cycleway", "busway", "motorroad", "osm_id"}
+		"service", "cycleway", "busway", "motorroad", "route", "duration", "noexit", "osm_id"}
 }
 
 func baseOf(tag string) string {
@@ -68,7 +93,10 @@ func (m *Mapping) Ignore(property string) { m.ignored = append(m.ignored, string
 // plainValue makes 1.0, as a Shapefile may have it, equal to 1.
 func plainValue(text string) string {
 	text = strings.TrimSpace(text)
-	if x, err := strconv.ParseFloat(text, 64); err == nil && strings.Contains(text, ".") {
+	if !strings.Contains(text, ".") {
+		return text
+	}
+	if x, err := strconv.ParseFloat(text, 64); err == nil {
 		return strconv.FormatFloat(x, 'f', -1, 64)
 	}
 	return text
@@ -96,6 +124,12 @@ func (m Mapping) all() []renaming {
 		}
 	}
 	return all
+}
+
+// leaves reports whether the mapping neither renames nor ignores a property.
+func (m Mapping) leaves(property string) bool {
+	isRenamed := func(r renaming) bool { return r.property == property }
+	return !slices.Contains(m.ignored, property) && !slices.ContainsFunc(m.renamings, isRenamed)
 }
 
 // touches reports whether the mapping gives a tag its property or values.
@@ -179,6 +213,9 @@ func (m Mapping) flow() string {
 	}
 	if ignored != nil {
 		parts = append(parts, "ignore: ["+strings.Join(ignored, ", ")+"]")
+	}
+	if m.joinWithin != "" {
+		parts = append(parts, JoinKey+": "+yamlText(m.joinWithin))
 	}
 	return "{" + strings.Join(parts, ", ") + "}"
 }

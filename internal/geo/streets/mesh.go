@@ -28,7 +28,7 @@ type vertex struct {
 	signal signal
 	// lit is set at a junction with traffic lights.
 	lit bool
-	// pinned is set at a junction with a turn restriction.
+	// pinned is set at a vertex that must stay a junction, such as one with a turn restriction.
 	pinned bool
 	// junction is the index in Network.Junctions, plus 1.
 	junction int32
@@ -43,6 +43,8 @@ type road struct {
 	otherNames string
 	noFrontage bool
 	motorway   bool
+	// isOffGround is set for a bridge or a tunnel.
+	isOffGround bool
 }
 
 // roadOf returns the road with some lanes, tags and ways.
@@ -53,6 +55,7 @@ func (b *builder) roadOf(lanes [2]lane, tag tags, ways []int64) road {
 		slices.Reverse(r.ways[1])
 	}
 	r.noFrontage = lacksFrontage(tag)
+	r.isOffGround = isOffGround(tag)
 	r.motorway = tag("highway") == "motorway"
 	if len(ways) > 1 { // osmnx gives a joined edge the tag bridge if any part has the tag.
 		onTheGround := withTag(withTag(tag, "bridge", ""), "tunnel", "")
@@ -154,6 +157,7 @@ func (b *builder) addChain(m *mesh, start int32) {
 		Local:      lane.local,
 		measured:   true,
 		noSpeed:    lane.noSpeed,
+		ferry:      lane.ferry,
 	}
 	var last *road
 	for s := start; ; s = m.after(s) {

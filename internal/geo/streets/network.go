@@ -4,6 +4,7 @@ package streets
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/simnode/simnode/internal/formats/crs"
 	"github.com/simnode/simnode/internal/geo/geodata"
@@ -26,6 +27,8 @@ type Network struct {
 
 	conversion *crs.Conversion
 	doubts     Doubts
+	// features lists what the network uses, by the names of package feature.
+	features []string
 	// whole is nil unless links were dropped on islands and in one-way dead ends.
 	whole *Network
 	// forbidden holds the turn restrictions that Link.Next cannot express.
@@ -44,6 +47,15 @@ func Forbid(n *Network, links ...int32) { n.forbidden = append(n.forbidden, link
 
 // ConversionOf returns the conversion that was applied to a network's positions, or nil.
 func ConversionOf(n *Network) *crs.Conversion { return n.conversion }
+
+// FeaturesOf returns what setup must report about a network; see package feature.
+func FeaturesOf(n *Network) []string { return n.features }
+
+func (n *Network) use(feature string) {
+	if !slices.Contains(n.features, feature) {
+		n.features = append(n.features, feature)
+	}
+}
 
 // Exits lists, by junction, the links that start there, in ascending order.
 func Exits(n *Network) [][]int32 {
@@ -125,7 +137,12 @@ type Link struct {
 	measured bool
 	// noSpeed is set if the file gives neither a speed nor a class, so that FreeTime is assumed.
 	noSpeed bool
+	// ferry is set for a ferry or a shuttle train.
+	ferry bool
 }
+
+// IsFerry reports whether a link carries its travellers, so that their own speed does not matter.
+func IsFerry(l *Link) bool { return l.ferry }
 
 // IsMeasured reports whether the length of a link comes from its shape rather than from the file.
 func IsMeasured(l *Link) bool { return l.measured }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/formats/crs"
 	"github.com/simnode/simnode/internal/geo/geodata"
@@ -104,24 +105,31 @@ func (b *builder) meshOf(d *osm.Data) (m *mesh, vertexOf []int32) {
 		return vertexOf[node] - 1
 	}
 	var highways, open, cut int
+	landings := landingsOf(d)
 	for _, w := range d.Ways {
-		if w.Tag("highway") == "" {
+		tag := wayTags(&w, landings)
+		if tag("highway") == "" {
 			continue
 		}
 		highways++
 		b.nextObject()
-		lanes := b.lanesOf(withTag(w.Tag, "capacity", "")) // Mappers count parking spaces with it.
+		lanes := b.lanesOf(tag)
 		if lanes == [2]lane{} {
 			continue
 		}
 		open++
 		if w.Cut() {
 			cut++
+		} else { // The duration of a ferry is that of its whole way.
+			lanes = b.withDuration(lanes, tag, func() float64 { return b.wayLength(d, &w) })
+		}
+		if w.Tag("highway") == "" {
+			b.use(feature.Ferry)
 		}
 		if w.Tag(islandTag) == "yes" {
 			b.knownIslands[w.ID] = true
 		}
-		b.addWay(d, m, &w, lanes, vertexAt)
+		b.addWay(d, m, &w, b.roadOf(lanes, tag, []int64{w.ID}), vertexAt)
 	}
 	b.notef("%d of %d highways are open to %s; %d of those are cut off where the file lacks nodes",
 		open, highways, b.Profile, cut)
@@ -131,11 +139,19 @@ func (b *builder) meshOf(d *osm.Data) (m *mesh, vertexOf []int32) {
 	return m, vertexOf
 }
 
+// wayLength returns the metres along a way that has all its nodes.
+func (b *builder) wayLength(d *osm.Data, w *osm.Way) (metres float64) {
+	for i := 1; i < len(w.Nodes); i++ {
+		metres += b.length(d.At(w.Nodes[i-1]), d.At(w.Nodes[i]))
+	}
+	return metres
+}
+
 // addWay adds the steps of a way. A step is no more open than the nodes at its ends.
 func (b *builder) addWay(
-	d *osm.Data, m *mesh, w *osm.Way, lanes [2]lane, vertexAt func(node int64) int32,
+	d *osm.Data, m *mesh, w *osm.Way, r road, vertexAt func(node int64) int32,
 ) {
-	road := m.addRoad(b.roadOf(lanes, w.Tag, []int64{w.ID}))
+	road := m.addRoad(r)
 	before := noEntry
 	for i, node := range w.Nodes {
 		if len(m.steps) > 2*maxVertices {

@@ -7,7 +7,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/geo/geodata"
+	"github.com/simnode/simnode/internal/reading/evidence"
 )
 
 const (
@@ -74,6 +76,10 @@ func class(highway string) (speed, capacity float64, users string) {
 		return 15, 600, Bicycles
 	case "footway", "pedestrian", "steps", "bridleway", "corridor", "platform":
 		return 10, 600, Walking
+	case "ferry": // The capacity is that of a boat for 50 cars every quarter of an hour.
+		return 5, 200, all
+	case "shuttle_train":
+		return 10, 200, Cars
 	}
 	return 0, 0, ""
 }
@@ -87,6 +93,21 @@ func isKnownNonRoad(highway string) bool {
 	}, highway)
 }
 
+// classOf returns a value such as "Living Street" as OpenStreetMap spells it.
+func classOf(value string) string { return strings.ReplaceAll(strings.ToLower(value), " ", "_") }
+
+// isRoadClass reports whether a value is a class that tells one road from another.
+func isRoadClass(value string) bool {
+	speed, _, _ := class(classOf(value))
+	return speed > 0 && !slices.Contains([]string{"", "road", "unknown"}, classOf(value))
+}
+
+// isKnownClass reports whether a value has one meaning as a class. A city's trail may be a path.
+func isKnownClass(value string) bool {
+	speed, _, _ := class(classOf(value))
+	return speed > 0 || (isKnownNonRoad(classOf(value)) && classOf(value) != "trail")
+}
+
 // lane is a road in one direction, with speed in m/s and capacity in vehicles a second. It is zero
 // if that direction is closed.
 type lane struct {
@@ -96,6 +117,8 @@ type lane struct {
 	local bool
 	// noSpeed is set if the road has neither a speed limit nor a class.
 	noSpeed bool
+	// ferry is set if travellers are carried.
+	ferry bool
 }
 
 // lanesOf returns the lanes of a road along its line (0), and against its line (1).
@@ -166,6 +189,14 @@ func hasCycleway(tag tags, kinds ...string) bool {
 // laneOf returns the speed and capacity of an open side of a road that has so many lanes.
 func (b *builder) laneOf(tag tags, side int, lanes float64) lane {
 	speed, capacity, _ := class(tag("highway"))
+	if isFerry(tag("highway")) {
+		b.use(feature.Ferry)
+		if b.Profile != Cars {
+			return lane{speed: speed * kmh, lanes: 1, capacity: laneCapacity, ferry: true}
+		}
+		capacity = cmp.Or(b.number(tag, "capacity"), capacity)
+		return lane{speed: speed * kmh, lanes: 1, capacity: capacity / hour, ferry: true}
+	}
 	switch b.Profile {
 	case Bicycles:
 		return lane{speed: min(speed, 15) * kmh, lanes: 1, capacity: laneCapacity}
@@ -208,6 +239,8 @@ func (b *builder) directions(tag tags) [2]bool {
 	case "reversible":
 		b.losses.reversible++
 		return [2]bool{}
+	case evidence.Closed:
+		return [2]bool{}
 	}
 	way, ok := geodata.Direction(withTag(tag, "oneway", value))
 	if !ok {
@@ -249,13 +282,18 @@ func (b *builder) hasCondition(tag tags) bool {
 
 // lacksFrontage reports whether nobody can enter or leave a road along its length.
 func lacksFrontage(tag tags) bool {
+	return strings.HasPrefix(tag("highway"), "motorway") || tag("motorroad") == "yes" ||
+		isFerry(tag("highway")) || isOffGround(tag)
+}
+
+// isOffGround reports whether a road is a bridge or a tunnel.
+func isOffGround(tag tags) bool {
 	is := func(key string) bool {
 		// Geofabrik writes F for no. A passage through a building lies among the houses.
 		plain := []string{"", "no", "f", "false", "0", "building_passage"}
 		return !slices.Contains(plain, strings.ToLower(tag(key)))
 	}
-	return strings.HasPrefix(tag("highway"), "motorway") || tag("motorroad") == "yes" ||
-		is("tunnel") || is("bridge")
+	return is("tunnel") || is("bridge")
 }
 
 // speedLimit returns the first limit of a list such as "30;50" in m/s, or 0.

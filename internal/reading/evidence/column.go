@@ -43,3 +43,6 @@ func (c *Column) Count(passes func(value string) bool) (rows int) {
 	}
 	return rows
 }
+
+// Filled returns the number of rows whose value is among Values.
+func (c *Column) Filled() int { return c.Count(func(string) bool { return true }) }

@@ -115,7 +115,7 @@ func installDriver(slot *platform.Slot, set *driverSettings) {
 	if roads == nil || highest <= 0 {
 		return
 	}
-	slot.Moves(highest * roads.shortcut)
+	slot.Moves(max(highest, roads.fastestFerry()) * roads.shortcut)
 	d.queueing = newQueueing(d, roads)
 	d.ways = roads.ways(func(edge int) float64 {
 		if roads.streets.link(edge).Closed {
@@ -124,7 +124,7 @@ func installDriver(slot *platform.Slot, set *driverSettings) {
 		if set.Path == "shortest" {
 			return roads.net.Edges()[edge].Length
 		}
-		return roads.net.Edges()[edge].Length/min(highest, roads.limits[edge]) + roads.streets.meanWait(edge)
+		return roads.net.Edges()[edge].Length/roads.paceOn(edge, highest, roads.limits[edge]) + roads.streets.meanWait(edge)
 	})
 	slot.Draw(d.figures)
 }
@@ -284,7 +284,7 @@ func (d *driver) halt(p *platform.Platform, state *driverState) {
 
 // speedOn returns the speed on the map, at which an edge takes as long as its length does.
 func (d *driver) speedOn(edge int, speed float64, now sim.Time) float64 {
-	net, speed := d.ways.net, min(speed, d.ways.limitAt(edge, now))
+	net, speed := d.ways.net, d.ways.paceOn(edge, speed, d.ways.limitAt(edge, now))
 	e := net.Edges()[edge]
 	if distance := d.ways.world.Space().Distance(net.Position(e.From), net.Position(e.To)); distance > 0 && e.Length > 0 {
 		return speed * (distance / e.Length)

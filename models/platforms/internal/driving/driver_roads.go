@@ -1,6 +1,7 @@
 package driving
 
 import (
+	"math"
 	"slices"
 
 	"github.com/simnode/simnode/geo"
@@ -87,13 +88,29 @@ func (m *roadMap) forDrivers(node scenario.Node) *roadMap {
 	first := edges[0].From
 	for i, e := range edges {
 		if parts[e.From] != parts[first] && !m.streets.link(i).Island {
-			node.Warn(warning.Unreachable, "roads join only where they share a vertex or a node",
+			node.Warn(warning.Unreachable, "roads that merely cross are not joined",
 				"the roads are not all connected: there is no route from %s to %s",
 				m.place(m.net.Position(first)), m.place(m.net.Position(e.From)))
 			break
 		}
 	}
 	return m
+}
+
+// paceOn returns the speed on an edge of a driver who could go at own, under a limit.
+func (m *roadMap) paceOn(edge int, own, limit float64) float64 {
+	if streets.IsFerry(m.streets.link(edge)) && !math.IsInf(limit, 1) {
+		return limit
+	}
+	return min(own, limit)
+}
+
+// fastestFerry returns the highest speed at which a driver is carried, or 0.
+func (m *roadMap) fastestFerry() (speed float64) {
+	for edge, limit := range m.limits {
+		speed = max(speed, m.paceOn(edge, 0, limit))
+	}
+	return speed
 }
 
 // isUsable reports whether a driver may join or leave the roads at an edge.

@@ -51,6 +51,7 @@ type linkProperties struct {
 	Closed   bool  `json:"closed,omitempty"`
 	Local    bool  `json:"local,omitempty"`
 	Island   bool  `json:"island,omitempty"`
+	Ferry    bool  `json:"ferry,omitempty"`
 	Frontage *bool `json:"frontage,omitempty"`
 	// NoTurnInto lists the exits at the link's end into which no vehicle may turn.
 	NoTurnInto []int32 `json:"no_turn_into,omitempty"`
@@ -92,6 +93,7 @@ func (g linkFile) properties(i int, tallies []tally) linkProperties {
 		Closed:     given.Closed,
 		Local:      given.Local,
 		Island:     given.Island,
+		Ferry:      streets.IsFerry(given),
 		Vehicles:   all.Left,
 		Time:       thousandths(t.overallTime(l, tallies)),
 		Queue:      all.Longest,
