@@ -3,6 +3,7 @@ package models_test
 import (
 	"errors"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -17,10 +18,17 @@ import (
 func TestExamplesHaveNoWarnings(t *testing.T) {
 	tier.Full(t)
 	o := scenario.Options{Models: models.All()}
+	names := []string{"../scenarios/data/rbts2/workbook.yaml"}
 	for _, example := range scenarios.All() {
-		t.Run(example.Name, func(t *testing.T) { shippedtest.Check(t, example.Name, o) })
+		names = append(names, example.Name)
 	}
-	shippedtest.Check(t, "../scenarios/data/rbts2/workbook.yaml", o)
+	for _, name := range names {
+		t.Run(filepath.Base(name), func(t *testing.T) {
+			for _, warning := range shippedtest.Check(t, name, o) {
+				t.Error(warning)
+			}
+		})
+	}
 }
 
 // loadMessages loads an example with overrides, in which t.csv stands for the given table, and

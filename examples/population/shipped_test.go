@@ -10,7 +10,7 @@ import (
 	"github.com/simnode/simnode/simtest"
 )
 
-func TestTheScenariosGiveNoWarnings(t *testing.T) {
+func TestTheScenariosGiveNoWarningThatCanBias(t *testing.T) {
 	written := simtest.Scenario{Params: simtest.Params{"people": town(1000)}}.File(t, model())
 	tables, err := filepath.Glob(filepath.Join(filepath.Dir(written), "*.csv"))
 	if len(tables) != 1 {

@@ -8,7 +8,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-func TestTheScenariosGiveNoWarnings(t *testing.T) {
+func TestTheScenariosGiveNoWarningThatCanBias(t *testing.T) {
 	for _, file := range []string{"rebellion.yaml", "small.yaml"} {
 		shippedtest.Check(t, file, scenario.Options{Models: []sim.Model{model()}})
 	}

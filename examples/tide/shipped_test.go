@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-func TestTheScenariosGiveNoWarnings(t *testing.T) {
+func TestTheScenariosGiveNoWarningThatCanBias(t *testing.T) {
 	model := platforms.Model(tideService(), meterPart())
 	shippedtest.Check(t, "tide.yaml", scenario.Options{Models: []sim.Model{model}})
 }

@@ -8,6 +8,6 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-func TestTheScenariosGiveNoWarnings(t *testing.T) {
+func TestTheScenariosGiveNoWarningThatCanBias(t *testing.T) {
 	shippedtest.Check(t, "tumour.yaml", scenario.Options{Models: []sim.Model{model()}})
 }

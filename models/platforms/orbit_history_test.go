@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/feature"
+	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/base/tier"
 )
 
@@ -80,7 +82,14 @@ func TestADecayedSatelliteIsNotedUnlessTheScenarioNeedsIt(t *testing.T) {
 	if !strings.Contains(fmt.Sprint(s.Notes), "OLD-1 has decayed before the start") || len(s.Warnings) > 0 {
 		t.Errorf("got the notes %q and the warnings %q", s.Notes, s.Warnings)
 	}
-	inOrbit(t, asking("OLD-1"), "gp.csv", both).Refused("names a satellite that is not in orbit: OLD-1 has decayed on 2024-03-09")
+	plain := inOrbit(t, watchedSky, "gp.csv", catalogueHeader+catalogueRow("A", 1, "2020-01-01", "")).Load()
+	if !s.Program.Uses(feature.OrbitHistory) || plain.Program.Uses(feature.OrbitHistory) {
+		t.Error("only the stored work with a decayed satellite should be computed again")
+	}
+	named := inOrbit(t, asking("OLD-1"), "gp.csv", both)
+	named.Refused("names a satellite that is not in orbit: OLD-1 has decayed on 2024-03-09")
+	named.Rules = ruleset.Release14
+	named.Run().Expect("platforms.satellite", 1, 0)
 
 	for row, start := range map[string]string{
 		decayed:                                  "2024-03-09T00:00:00Z",

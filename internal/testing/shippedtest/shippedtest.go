@@ -2,6 +2,7 @@
 package shippedtest
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
@@ -11,9 +12,9 @@ import (
 	"github.com/simnode/simnode/scenario"
 )
 
-// Check validates a scenario and its sweep, which must give no warning. In the slow tier, it also
-// runs the scenario to its end.
-func Check(t *testing.T, path string, o scenario.Options) {
+// Check validates a scenario and its sweep, and returns the warnings of that, none of which may
+// bias. In the slow tier, it also runs the scenario to its end.
+func Check(t *testing.T, path string, o scenario.Options) []string {
 	t.Helper()
 	must := func(err error) {
 		t.Helper()
@@ -25,21 +26,16 @@ func Check(t *testing.T, path string, o scenario.Options) {
 	must(err)
 	template, err := scenario.OpenTemplate(bundle, o)
 	must(err)
-	for _, line := range template.Warnings {
-		t.Errorf("a sweep of %s: %s", path, line)
-	}
 	// A template does not run the setup of a Go model, which has warnings of its own.
 	s, err := scenario.Load(path, o)
 	must(err)
-	for _, line := range s.Warnings {
-		t.Errorf("a run of %s: %s", path, line)
-	}
 	if len(s.AcceptWarnings) > 0 {
 		t.Errorf("%s accepts %q: mend the causes instead", path, s.AcceptWarnings)
 	}
-	ExpectNoBias(t, s.Program.Warnings)
+	warnings := slices.Concat(template.Warnings, s.Warnings, s.Program.Warnings)
+	ExpectNoBias(t, warnings)
 	if !tier.IsSlow() {
-		return
+		return warnings
 	}
 	simulation, err := host.New(s.Program)
 	must(err)
@@ -49,6 +45,7 @@ func Check(t *testing.T, path string, o scenario.Options) {
 	_, err = s.Program.Results(final)
 	must(err)
 	ExpectNoBias(t, simulation.Warnings(out, final))
+	return warnings
 }
 
 // ExpectNoBias fails the test for each warning that can bias a result.
