@@ -381,14 +381,22 @@ func (t *inputTable) keep(in sim.Input, row []cell) {
 	t.inputs = append(t.inputs, in)
 }
 
-// lateHelp says what to do about the time of a row that comes after the end of the run.
-func lateHelp(text string) string {
+// warnOfLate warns of the rows after the end of the run. It refuses a table that has no other rows
+// because its times are Unix times.
+func (t *inputTable) warnOfLate() {
 	const firstUnixTime = 1e9 // in 2001
+	text := t.late.first.Text
+	code, help := warning.AfterEnd, "use an earlier time, or extend the run"
 	if seconds, err := strconv.ParseFloat(text, 64); err == nil && seconds >= firstUnixTime {
-		return "a plain number counts seconds from the start of the run: " +
+		help = "a plain number counts seconds from the start of the run: " +
 			"write a Unix time as a date such as 2026-03-02 08:05, and give the scenario a start"
+		if t.late.count == len(t.inputs) && !t.isJournal() {
+			code = warning.Refused
+			help += fmt.Sprintf("; if the time is right, write %q", text+" s")
+		}
 	}
-	return "use an earlier time, or extend the run"
+	t.log.warnOf(code, t.late, t.time.name, faultf(help,
+		"the row is not used, because %s is not before the end of the run, %v", quote(text), t.program.End))
 }
 
 func (t *inputTable) warnOfInputs() {
@@ -396,8 +404,7 @@ func (t *inputTable) warnOfInputs() {
 		t.review()
 	}
 	if t.late.count > 0 {
-		t.log.warnOf(warning.AfterEnd, t.late, t.time.name, faultf(lateHelp(t.late.first.Text),
-			"the row is not used, because %s is not before the end of the run, %v", quote(t.late.first.Text), t.program.End))
+		t.warnOfLate()
 	}
 	if t.repeats.count > 0 {
 		t.log.warnOf(warning.RowsLeftOut,

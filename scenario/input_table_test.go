@@ -243,7 +243,11 @@ func TestAModelWithoutInputsTakesOnlyAnEmptyTable(t *testing.T) {
 }
 
 func TestUnixTimesOfInputsAreNamed(t *testing.T) {
-	for time, want := range map[string]string{"1772438700": "a Unix time", "90000": "extend the run"} {
+	_, err := loadFleet("time (s),entity,speed (m/s)\n1772438700,anna,1\n", "params.only=true")
+	wantMention(t, err, "a Unix time", `write "1772438700 s"`)
+	for time, want := range map[string]string{
+		"1,anna,1\n1772438700": "a Unix time", "1772438700 s": "extend the run", "90000": "extend the run",
+	} {
 		s := mustLoadFleet(t, "time (s),entity,speed (m/s)\n"+time+",anna,1\n", "params.only=true")
 		if len(s.Warnings) != 1 || !strings.Contains(s.Warnings[0], want) {
 			t.Errorf("%s: got the warnings %q, want one with %q", time, s.Warnings, want)
