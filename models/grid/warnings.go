@@ -213,8 +213,8 @@ func (n *network) warnOfUnsupplied(b *sim.Builder, units []Unit) {
 	}
 }
 
-// setEnd sets the default end. If that applies, it names the hourly rows that the run never reaches,
-// and refuses them if they are more than the last days of a year.
+// setEnd sets the default end. If that applies, it names the hourly rows that the run never
+// reaches, and refuses them if they are more than the last days of a year.
 func (n *network) setEnd(b *sim.Builder, p *Params, end sim.Duration) {
 	if b.PeekEnd() != sim.Never {
 		return

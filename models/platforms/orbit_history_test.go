@@ -3,6 +3,7 @@ package platforms_test
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -83,7 +84,7 @@ func TestADecayedSatelliteIsNotedUnlessTheScenarioNeedsIt(t *testing.T) {
 		t.Errorf("got the notes %q and the warnings %q", s.Notes, s.Warnings)
 	}
 	plain := inOrbit(t, watchedSky, "gp.csv", catalogueHeader+catalogueRow("A", 1, "2020-01-01", "")).Load()
-	if !s.Program.Uses(feature.OrbitHistory) || plain.Program.Uses(feature.OrbitHistory) {
+	if !slices.Contains(s.Program.Features, feature.OrbitHistory) || slices.Contains(plain.Program.Features, feature.OrbitHistory) {
 		t.Error("only the stored work with a decayed satellite should be computed again")
 	}
 	named := inOrbit(t, asking("OLD-1"), "gp.csv", both)

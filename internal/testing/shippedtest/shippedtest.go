@@ -1,4 +1,4 @@
-// Package shippedtest tests that a scenario which comes with simnode gives no warning that can bias.
+// Package shippedtest tests that a shipped scenario gives no warning that can bias.
 package shippedtest
 
 import (
