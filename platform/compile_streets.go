@@ -96,6 +96,7 @@ func (gf *geoFiles) readStreets(
 	if !gf.streetsAccepted(file, f, row, err) {
 		return nil, false
 	}
+	gf.builder.Uses(streets.FeaturesOf(network)...)
 	if !slices.Contains(gf.networks, network) {
 		gf.networks = append(gf.networks, network)
 		if f.format == streets.OSM {
@@ -151,7 +152,7 @@ func (gf *geoFiles) streetReader(
 // roadMapping returns what the section mappings says about the properties of a file of lines.
 func roadMapping(file scenario.Node) streets.Mapping {
 	entry, _ := file.Mapping()
-	entry.Known("headings", "values", "ignore")
+	entry.Known("headings", "values", "ignore", streets.JoinKey)
 	var m streets.Mapping
 	for _, e := range entry.Get("headings").Entries() {
 		if f := m.Rename(e.Key, e.Value.Text()); f != nil {
@@ -165,6 +166,13 @@ func roadMapping(file scenario.Node) streets.Mapping {
 	}
 	for _, item := range entry.Get("ignore").Items() {
 		m.Ignore(item.Text())
+	}
+	if gap := entry.Get(streets.JoinKey); gap.Exists() {
+		if metres, ok := gap.Quantity("m"); !ok {
+			gap.Errorf("write, for example, 2 m", "expected a length")
+		} else if f := m.JoinWithin(gap.Text(), metres); f != nil {
+			gap.Errorf(f.Help, "%s", f.Text)
+		}
 	}
 	return m
 }
