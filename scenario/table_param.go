@@ -63,7 +63,7 @@ func (b *binder) bindTable(f *field, path string, n *node, to reflect.Value) {
 		b.add(p.place(), p.Field, p.fault())
 	}
 	shown := onSheetOf(r.shown, table.file.path)
-	for _, warning := range table.problems.warnings {
+	for _, warning := range r.reviewedWarnings(table) {
 		warning.File = shown + strings.TrimPrefix(warning.File, table.file.path) // It may name a part.
 		b.warnings = append(b.warnings, warning)
 	}

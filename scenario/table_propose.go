@@ -142,8 +142,12 @@ func (p *proposer) valuesKeyOf(c *column) string {
 	return c.name
 }
 
-// putText sets the value below n at a path of keys, and creates the mappings on the way.
 func putText(n *node, text string, keys ...string) {
+	putNode(n, &node{Kind: yamltree.Scalar, Text: text}, keys...)
+}
+
+// putNode sets the value below n at a path of keys, and creates the mappings on the way.
+func putNode(n, value *node, keys ...string) {
 	for _, key := range keys {
 		if n.Present(key) == nil {
 			n.Remove(key)
@@ -151,7 +155,7 @@ func putText(n *node, text string, keys ...string) {
 		}
 		n = n.Present(key)
 	}
-	*n = node{Kind: yamltree.Scalar, Text: text}
+	*n = *value
 }
 
 // unknownValues returns, for each column, the texts that it would refuse and a mapping can replace.

@@ -34,6 +34,9 @@ func (t *tableReader) review() {
 	ids.refuseRivalIDs()
 	unused, timed := steps.checkTimelines(t.header.unusedColumns(), &t.lines)
 	t.use = columns.review(unused)
+	if t.field.offersUnread() {
+		t.use.Unread = t.body.unreadColumns(&t.lines)
+	}
 	// In a table of one column, an empty line is an empty cell.
 	if t.gaps.count > 0 && ((t.field.step > 0 && !timed) || len(t.header.cells) == 1) {
 		t.log.warnOf(warning.Refused,

@@ -19,6 +19,14 @@ type streamedParam interface {
 	SetSource(sim.RowSource)
 }
 
+// rowType returns the type of a table's rows.
+func (f *field) rowType() reflect.Type {
+	if f.streamed {
+		return reflect.New(f.typ).Interface().(streamedParam).RowType()
+	}
+	return f.typ.Elem()
+}
+
 // streamedValue is a sim.Rows.
 type streamedValue interface {
 	Len() int
@@ -70,8 +78,7 @@ type streamBuilder struct {
 }
 
 func newStreamBuilder(t *tableReader) *streamBuilder {
-	row := reflect.New(t.field.typ).Interface().(streamedParam).RowType()
-	b := &streamBuilder{table: &streamedTable{reader: t, row: row}, hasher: newHasher()}
+	b := &streamBuilder{table: &streamedTable{reader: t, row: t.field.rowType()}, hasher: newHasher()}
 	for _, c := range t.field.columns {
 		b.hasher.text(c.name)
 	}

@@ -17,11 +17,20 @@ type unusedReview struct {
 	times     *tableTimes
 	proposals *proposer
 	log       *tableLog
+	// use collects what has been reported.
+	use columnUse
 }
 
 // review refuses the unused columns whose values would be lost, and warns of the others.
 func (r *unusedReview) review(unused []int) columnUse {
-	return r.warnOfColumns(r.refuseLostNumbers(r.times.refuseSplitTimes(unused)))
+	r.warnOfColumns(r.refuseLostNumbers(r.times.refuseSplitTimes(unused)))
+	return r.use
+}
+
+// doubt reports that the unused column i may be one which the table lacks.
+func (r *unusedReview) doubt(code string, i int, f *fault) {
+	r.log.warn(code, r.header.cells[i], "", f)
+	r.use.Doubts = append(r.use.Doubts, doubtedColumn{r.header.headingCell(i), *r.log.lastWarning()})
 }
 
 // warnOfMapping warns of the parts of the mapping that have had no effect. The warnings are at
@@ -80,7 +89,7 @@ func (r *unusedReview) refuseLostNumbers(unused []int) []int {
 		}
 		pair := fmt.Sprintf("{%s: %s}", yamltree.Quote(h.Text), meant)
 		help := "to read it, rename it or " + r.header.mapping.addHelp(headingsKey, pair) + "; " + r.header.notesHelp(i)
-		r.log.warn(warning.Refused, h, "", faultf(help,
+		r.doubt(warning.Refused, i, faultf(help,
 			"the column %s is not used, but has numbers that would suit a column which is missing: %s",
 			quote(h.Text), strings.Join(fitting, ", ")))
 		return true
@@ -109,9 +118,9 @@ func (f *field) couldBe(heading, first string) bool {
 
 // warnOfColumns warns of unused columns. Each one that resembles a missing column gets its own
 // warning, and the rest share one.
-func (r *unusedReview) warnOfColumns(unused []int) (use columnUse) {
+func (r *unusedReview) warnOfColumns(unused []int) {
 	if len(unused) == 0 {
-		return use
+		return
 	}
 	var missing []string
 	meant := r.header.meantColumns()
@@ -137,11 +146,11 @@ func (r *unusedReview) warnOfColumns(unused []int) (use columnUse) {
 		if meant[unused[k]] != nil {
 			f = r.proposals.withProposal(f)
 		}
-		r.log.warn(warning.UnknownName, h, "", f)
+		r.doubt(warning.UnknownName, unused[k], f)
 		unused = slices.Delete(unused, k, k+1)
 	}
 	if len(unused) == 0 {
-		return use
+		return
 	}
 	var columns []unusedColumn
 	for _, i := range unused {
@@ -172,8 +181,5 @@ func (r *unusedReview) warnOfColumns(unused []int) (use columnUse) {
 		code = warning.UnknownName // It fits several missing columns, so none was proposed.
 	}
 	r.log.warn(code, r.header.cells[unused[0]], "", f)
-	if code == warning.UnusedInput {
-		use = columnUse{Warning: *r.log.lastWarning(), Unused: columns}
-	}
-	return use
+	r.use.Warning, r.use.Unused = *r.log.lastWarning(), columns
 }

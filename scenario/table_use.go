@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/base/wording"
 )
 
@@ -19,10 +20,29 @@ type columnUse struct {
 	// Warning lists the columns in Unused. It is zero if the table has given no such warning.
 	Warning placedWarning
 	Unused  []unusedColumn
+	// Doubts holds the findings that one unused column may be a column which the table lacks.
+	Doubts []doubtedColumn
+	// Unread is empty unless the table offers its unread columns.
+	Unread []unreadColumn
+	// Taken holds the unread columns that a caller has dealt with.
+	Taken []headingCell
+}
+
+type doubtedColumn struct {
+	Heading headingCell
+	Finding placedWarning
 }
 
 // headingCell is where a heading stands in its file.
-type headingCell struct{ Line, Column int }
+type headingCell struct {
+	Line, Column int
+	// Index tells apart the headings of a Parquet file, which have no place.
+	Index int
+}
+
+func (h headingCell) in(t *tableFile) place {
+	return place{File: t.path, Line: h.Line, Column: h.Column}
+}
 
 type unusedColumn struct {
 	Heading headingCell
@@ -32,7 +52,10 @@ type unusedColumn struct {
 
 func (h *tableHeader) headingCell(i int) headingCell {
 	at := h.source.place(h.cells[i].Line, max(h.cells[i].Column, 1))
-	return headingCell{at.Line, at.Column}
+	if at.Line == 0 {
+		return headingCell{Index: i}
+	}
+	return headingCell{Line: at.Line, Column: at.Column}
 }
 
 // readHeadings returns the headings of the columns that the table reads.
@@ -57,7 +80,7 @@ func unusedText(columns []unusedColumn) string {
 }
 
 // withoutReadColumns returns warnings in which no column is called unused that one of the tables
-// reads.
+// reads, or that a caller has taken.
 func withoutReadColumns(warnings []placedWarning, tables []*tableFile) (kept []placedWarning) {
 	type heading struct {
 		file string
@@ -66,19 +89,33 @@ func withoutReadColumns(warnings []placedWarning, tables []*tableFile) (kept []p
 	// The file of a warning does not identify it, since a cached table may have had another name.
 	type subject struct{ field, text string }
 	isRead := map[heading]bool{}
+	isTaken := map[heading]bool{}
+	doubted := map[subject]heading{}
 	warnedBy := map[subject]*tableFile{}
 	for _, t := range tables {
 		for _, at := range t.use.Read {
 			isRead[heading{t.path, at}] = true
+		}
+		for _, at := range t.use.Taken {
+			isTaken[heading{t.path, at}] = true
+		}
+		for _, doubt := range t.use.Doubts {
+			doubted[subject{doubt.Finding.Field, doubt.Finding.Text}] = heading{t.path, doubt.Heading}
 		}
 		if t.use.Unused != nil {
 			warnedBy[subject{t.use.Warning.Field, t.use.Warning.Text}] = t
 		}
 	}
 	for _, w := range warnings {
+		if at, isDoubt := doubted[subject{w.Field, w.Text}]; isDoubt && isTaken[at] {
+			continue
+		}
 		if t := warnedBy[subject{w.Field, w.Text}]; t != nil {
-			unused := slices.DeleteFunc(slices.Clone(t.use.Unused),
-				func(c unusedColumn) bool { return isRead[heading{t.path, c.Heading}] })
+			unused := slices.DeleteFunc(slices.Clone(t.use.Unused), func(c unusedColumn) bool {
+				at := heading{t.path, c.Heading}
+				// A column that this table may need is not settled by another one that reads it.
+				return isTaken[at] || (isRead[at] && w.Code == warning.UnusedInput)
+			})
 			if len(unused) == 0 {
 				continue
 			}
