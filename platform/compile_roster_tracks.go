@@ -19,13 +19,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-const (
-	// defaultMaxSpeed is above the ground speed of any airliner.
-	defaultMaxSpeed = "400 m/s"
-	defaultMaxGap   = "30 min"
-	// noColumn is the heading that, under the key "columns", marks a column as not to be read.
-	noColumn = "none"
-)
+// noColumn is the heading that, under the key "columns", marks a column as not to be read.
+const noColumn = "none"
 
 // trackFile is the tracks of a file, in the order in which it first mentions them.
 type trackFile struct {
@@ -33,7 +28,7 @@ type trackFile struct {
 	// names holds the name of each track, or "".
 	names []string
 	// warn reports a warning at its place in the file. The warning's Line is the Row of a report.
-	warn func(*geodata.Problem)
+	warn func(code string, p *geodata.Problem)
 }
 
 // readTracks makes a platform of each track in a file.
@@ -50,8 +45,8 @@ func (ros *roster) readTracks(b *batch) {
 	}
 	ros.compiler.defineReplay()
 	shared := &recording{rules: geodata.TrackRules{Space: ros.world.space, End: ros.builder.End(),
-		MaxSpeed: ros.trackLimit(b.node.Get("max_speed"), defaultMaxSpeed, "m/s"),
-		MaxGap:   sim.FromSeconds(ros.trackLimit(b.node.Get("max_gap"), defaultMaxGap, "s"))}}
+		MaxSpeed: ros.trackLimit(b.node.Get("max_speed"), "m/s"),
+		MaxGap:   sim.FromSeconds(ros.trackLimit(b.node.Get("max_gap"), "s"))}}
 	var file trackFile
 	if ros.source.namesFeatures(node) && !ros.source.namesFile(node, filetype.Table) {
 		file = ros.tracksOfGPX(b)
@@ -61,15 +56,55 @@ func (ros *roster) readTracks(b *batch) {
 	if ros.doc.Problems() > before || file.warn == nil {
 		return
 	}
-	for _, p := range shared.rules.Clean(file.tracks) {
-		file.warn(p)
+	found := shared.rules.Clean(file.tracks)
+	if found.Refusal != nil {
+		file.warn(warning.Refused, found.Refusal)
+	}
+	for _, p := range found.Warnings {
+		file.warn(warning.DoubtfulValue, p)
+	}
+	ros.usesIf(found.Sparse+found.Fast > 0, feature.OwnPace)
+	if found.Sparse > 0 {
+		ros.doc.Note("%s: %d of its tracks usually report so seldom that a longer time than 30 min is no gap",
+			node.Path(), found.Sparse)
+	}
+	if found.Fast > 0 {
+		ros.doc.Note("%s: %d of its tracks keep up more than 400 m/s, which is taken to be right",
+			node.Path(), found.Fast)
 	}
 	ros.addTracks(b, file, shared)
+	ros.compiler.deferred.later = append(ros.compiler.deferred.later, func() { ros.putOnTerrain(b) })
 }
 
-func (ros *roster) trackLimit(node scenario.Node, otherwise, unit string) float64 {
+// putOnTerrain lifts the reports that are on the ground to the terrain, which is installed later
+// than the tracks are read.
+func (ros *roster) putOnTerrain(b *batch) {
+	for _, s := range ros.compiler.services.slots {
+		terrain, isTerrain := s.provided.(Terrain)
+		if !isTerrain || ros.world.space.Spec().Dims == 2 {
+			continue
+		}
+		for i, r := range b.tracks {
+			if r.rules.PutOnGround(&r.Track, terrain.Height) {
+				b.positions[i] = r.Reports[0].Position
+				ros.makeRoomFor(r, b.node.Get("tracks"))
+			}
+		}
+	}
+}
+
+// makeRoomFor extends the space and the speed limit to a track.
+func (ros *roster) makeRoomFor(r *recorded, node scenario.Node) {
+	for k, report := range r.Reports {
+		ros.extent.extend(report.Position)
+		ros.compiler.limits.speed.raise(ros.world.space.Speed(r.motion(k)), node.Path())
+	}
+}
+
+// trackLimit returns 0 for a limit that is not given.
+func (ros *roster) trackLimit(node scenario.Node, unit string) float64 {
 	if !node.Written() {
-		node = node.With(otherwise)
+		return 0
 	}
 	return ros.values.number(reflect.StructTag(`above:"0 `+unit+`"`), node,
 		ros.compiler.common.numberType(unit))
@@ -103,10 +138,7 @@ func (ros *roster) addTracks(b *batch, file trackFile, shared *recording) {
 		b.tracks = append(b.tracks, r)
 		b.publics = append(b.publics, public)
 		b.positions = append(b.positions, track.Reports[0].Position)
-		for k, report := range track.Reports {
-			ros.extent.extend(report.Position)
-			ros.compiler.limits.speed.raise(ros.world.space.Speed(r.motion(k)), node.Path())
-		}
+		ros.makeRoomFor(r, node)
 	}
 	b.template.moves = true
 	if len(b.tracks) == 0 {
@@ -127,7 +159,7 @@ func (ros *roster) tracksOfGPX(b *batch) (f trackFile) {
 	if len(found) == 0 {
 		return f
 	}
-	f.warn = func(p *geodata.Problem) { ros.files.warn(warning.DoubtfulValue, node, p) }
+	f.warn = func(code string, p *geodata.Problem) { ros.files.warn(code, node, p) }
 	anyAltitude := slices.ContainsFunc(found, func(f *geodata.Feature) bool { return f.HasAltitude })
 	var earliest time.Time
 	for _, feature := range found {
@@ -155,7 +187,7 @@ func (ros *roster) tracksOfGPX(b *batch) (f trackFile) {
 			}
 		}
 		if n := len(times) - len(track.Reports); n > 0 {
-			f.warn(feature.Problemf("", "%d of its points have no time, and are not used", n))
+			f.warn(warning.DoubtfulValue, feature.Problemf("", "%d of its points have no time, and are not used", n))
 		}
 		f.tracks, f.names = append(f.tracks, track), append(f.names, "")
 	}
@@ -176,7 +208,7 @@ func (ros *roster) trackColumns(b *batch) []column {
 		{"id", textType(), id, nil},
 		{"name", textType(), optionalTag + also("vessel_name,ship_name,callsign"), nil},
 		{"time", secondsType(),
-			`time:"stamp"` + also("timestamp,base_date_time,date_time,time_utc,utc,t"), nil},
+			`time:"stamp"` + also("timestamp,base_date_time,date_time,time_utc,utc,t,now"), nil},
 	}
 	axes := w.axisNames()
 	for axis, name := range axes[:w.space.Spec().Dims] {
@@ -220,10 +252,8 @@ func (ros *roster) tracksOfTable(b *batch, shared *recording) (f trackFile) {
 	if !ok {
 		return f
 	}
-	ros.noteExport(table, shared)
-	f.warn = func(p *geodata.Problem) {
-		table.Cell(p.Line, "time", "").Warn(warning.DoubtfulValue,
-			p.Help, "%s", p.Text)
+	f.warn = func(code string, p *geodata.Problem) {
+		table.Cell(p.Line, "time", "").Warn(code, p.Help, "%s", p.Text)
 	}
 	field := func(row int, name string) reflect.Value {
 		k := slices.IndexFunc(columns, func(c column) bool { return c.name == name && c.variable == nil })
@@ -270,6 +300,7 @@ func (ros *roster) tracksOfTable(b *batch, shared *recording) (f trackFile) {
 			At:       sim.Time(field(row, "time").Int()),
 			Position: w.fromWritten(at),
 			Row:      row,
+			OnGround: table.OnGround(row),
 		})
 	}
 	if len(skipped) > 0 {
@@ -299,13 +330,6 @@ func (ros *roster) tracksOfTable(b *batch, shared *recording) (f trackFile) {
 		}
 	}
 	return f
-}
-
-// noteExport takes into account that a table of tracks may be a known export.
-func (ros *roster) noteExport(table scenario.Table, shared *recording) {
-	export := table.Export()
-	shared.rules.HasRepeats = export != ""
-	ros.usesIf(export != "", feature.KnownExport)
 }
 
 // isNoLabel reports whether an ID or a name is missing. Case counts: a ship may be called NAN.

@@ -171,7 +171,7 @@ func trackKeys() []key {
 	return []key{
 		{"columns", "with tracks: the file's heading for id, time, a coordinate, name or a variable; none ignores that column",
 			mappingOf(single())},
-		{"max_gap", "with tracks: the time between two reports above which the platform is hidden; 30 min by default", single()},
-		{"max_speed", "with tracks: the speed above which a report is not used; 400 m/s by default", single()},
+		{"max_gap", "with tracks: the time between two reports above which the platform is hidden; by default 30 min, or more if the track is that sparse", single()},
+		{"max_speed", "with tracks: the speed above which a report is not used; by default 400 m/s, or more if the track keeps up such a speed", single()},
 	}
 }

@@ -41,7 +41,7 @@ func (r *recorded) motion(report int) sim.Motion {
 }
 
 func (r *recorded) gapAfter(report int) bool {
-	return report >= 0 && report < len(r.Reports)-1 && r.rules.IsGap(r.Reports[report], r.Reports[report+1])
+	return report >= 0 && report < len(r.Reports)-1 && r.Reports[report+1].AfterGap
 }
 
 // reach handles a report.

@@ -32,14 +32,13 @@ platforms: [{template: craft, tracks: t.csv%s}]
 }
 
 func TestKnownExportsAreReadAsTheirPublishersMeanThem(t *testing.T) {
-	const knot, foot = 1852.0 / 3600, 0.3048
 	cadastre := cadastreHeader + "7,2024-05-01T10:01:00,55,11,12.0,-139.6,270,A\n" +
 		"7,2024-05-01T10:02:00,55,11,-0.1,-49.6,511,A\n7,2024-05-01T10:03:00,55,11,-50.4,360.0,511,A\n"
 	danish := "# Timestamp,Type of mobile,MMSI,Latitude,Longitude,SOG,IMO\n" +
 		"01/05/2024 10:01:00,Class A,7,55,11,10,Unknown\n01/05/2024 10:02:00,Class A,7,55,11,10,9\n"
 	openSky := openSkyHeader + "1714557670,a,55,11,200,0,9000,9100,1714557660.5\n" +
 		"1714557680,a,55,11,200,0,9000,9100,1714557660.5\n1714557730,a,55.1,11,200,0,8000,,1714557720\n"
-	traffic := trafficHeader + "1714557660,a,55,11,400,35000,36000,1\n1714557720,a,55,11,400,NaN,36000,1\n"
+	traffic := trafficHeader + "1714557660,a,55,11,400,35000,36000,1\n1714557720,a,55.111,11,400,NaN,36000,1\n"
 	type want map[string]float64
 	for name, c := range map[string]struct {
 		variable, entry, more, table string

@@ -57,8 +57,8 @@ func TestOneOddRowIsNamedAndDoesNotRefuseARecording(t *testing.T) {
 }
 
 func TestMissingAltitudesAreNamed(t *testing.T) {
-	c := recordingCase(t, "t.csv", "hex,time (s),Y,X,alt (m)\na,0,52,13,ground\na,9,52,13,ground\na,60,52,13,300\nb,0,52,13,\nb,60,52,13,\n")
-	expectWarnings(t, c, `"ground" indicates a missing value, so the cell is treated as empty (and 1 more`,
+	c := recordingCase(t, "t.csv", "hex,time (s),Y,X,alt (m)\na,0,52,13,None\na,9,52,13,None\na,60,52,13,300\nb,0,52,13,\nb,60,52,13,\n")
+	expectWarnings(t, c, `"None" indicates a missing value, so the cell is treated as empty (and 1 more`,
 		`this report of "a" has no altitude`,
 		`t.csv:5:1: platforms[0].tracks.time: "b" has no altitude in any report, and is put at 0 m`)
 	c.Run().Expect("height.mean", 900/5, 1e-9)

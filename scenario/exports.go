@@ -2,7 +2,7 @@ package scenario
 
 import "github.com/simnode/simnode/internal/reading/quantity"
 
-// This file declares the common exports of tracks. table_export.go applies the declarations.
+// This file declares the common exports of tracks. A recordingBinder applies the declarations.
 
 // export says about a publisher's tables what a user would otherwise write in a mapping. Unlike a
 // mapping, it may name headings that a file lacks, and leaves them to variables of the same name.
@@ -20,12 +20,27 @@ type export struct {
 	unknown map[string]string
 	// overflows holds what a negative number under a heading lacks, in tenths.
 	overflows map[string]float64
-	// age is the heading of the seconds by which a position is older than its row.
-	age string
+	// position is the heading of the latitude and the longitude, if they share one.
+	position string
+	// ground is the altitude that stands for the ground, if any.
+	ground string
+	// isOneTrack is set if a file has one track, whose ID some rows may lack.
+	isOneTrack bool
 	// dates is the order of dates that end with the year.
 	dates quantity.DateOrder
 	// others lists the remaining headings, which need not be read.
 	others string
+	// rival, unless nil, has the same headings and other units.
+	rival *rivalExport
+}
+
+// rivalExport is an export that only the rows can tell from another.
+type rivalExport struct {
+	export
+	// speed is the heading whose unit decides between the two.
+	speed string
+	// eitherName is shown in the summary if that decides nothing.
+	eitherName string
 }
 
 func knownExports() []export {
@@ -37,6 +52,7 @@ func knownExports() []export {
 		openSkyLive(),
 		trafficLibrary(),
 		readsb(),
+		flightradar24(),
 	}
 }
 
@@ -75,14 +91,13 @@ func danishMaritimeAuthority() export {
 	}
 }
 
-// openSkyHistory follows opensky-network.org/datasets/states/README.txt. A state vector repeats the
-// last known position, which was measured at lastposupdate.
+// openSkyHistory follows opensky-network.org/datasets/states/README.txt.
 func openSkyHistory() export {
 	return export{
 		name:         "OpenSky state vectors",
 		identifiedBy: "time icao24 lat lon velocity vertrate",
 		headings: map[string]string{
-			"id": "icao24", "time": "lastposupdate time", "name": "callsign",
+			"id": "icao24", "time": "time", "name": "callsign",
 			"alt": "geoaltitude baroaltitude",
 		},
 		units: map[string]string{
@@ -99,7 +114,7 @@ func openSkyLive() export {
 		name:         "OpenSky state vectors (REST API)",
 		identifiedBy: "icao24 time_position last_contact longitude latitude baro_altitude",
 		headings: map[string]string{
-			"id": "icao24", "time": "time_position last_contact", "name": "callsign",
+			"id": "icao24", "time": "last_contact", "name": "callsign",
 			"alt": "geo_altitude baro_altitude",
 		},
 		units: map[string]string{
@@ -111,21 +126,31 @@ func openSkyLive() export {
 }
 
 // trafficLibrary follows the class Flight and the function format_history in
-// github.com/xoolive/traffic, which renames OpenSky's columns and converts their units.
+// github.com/xoolive/traffic, which renames OpenSky's columns and converts their units. The method
+// REST.states of the library pyopensky renames them alike, and converts nothing.
 func trafficLibrary() export {
-	return export{
+	traffic := export{
 		name:         "the library traffic, with altitudes in feet",
 		identifiedBy: "timestamp icao24 latitude longitude altitude groundspeed",
 		headings: map[string]string{
-			"id": "icao24", "time": "last_position timestamp", "name": "callsign",
+			"id": "icao24", "time": "timestamp", "name": "callsign",
 			"alt": "altitude geoaltitude",
 		},
 		units: map[string]string{
 			"timestamp": "UTC", "last_position": "UTC", "altitude": "ft", "geoaltitude": "ft",
 			"groundspeed": "kt", "vertical_rate": "ft/min", "track": "deg",
 		},
-		others: "flight_id onground alert spi squawk lastcontact serials hour",
+		others: "flight_id onground alert spi squawk lastcontact serials hour " +
+			"origin_country sensors position_source",
 	}
+	pyOpenSky := traffic
+	pyOpenSky.name = "the library pyopensky, with altitudes in metres"
+	pyOpenSky.units = map[string]string{
+		"timestamp": "UTC", "last_position": "UTC", "altitude": "m", "geoaltitude": "m",
+		"groundspeed": "m/s", "vertical_rate": "m/s", "track": "deg",
+	}
+	traffic.rival = &rivalExport{pyOpenSky, "groundspeed", "the library traffic or pyopensky"}
+	return traffic
 }
 
 // readsb follows the section on aircraft.json in README-json.md of github.com/wiedehopf/readsb.
@@ -143,9 +168,26 @@ func readsb() export {
 			"track": "deg", "roll": "deg", "mag_heading": "deg", "true_heading": "deg",
 			"nav_heading": "deg", "rc": "m", "seen": "s", "seen_pos": "s",
 		},
-		age: "seen_pos",
 		others: "type mach track_rate squawk emergency category nav_qnh nav_modes nic version " +
 			"nic_baro nac_p nac_v sil sil_type gva sda mlat tisb messages rssi alert spi " +
 			"wd ws oat tat r t desc dbFlags lastPosition rr_lat rr_lon dst",
+	}
+}
+
+// flightradar24 is the download of one flight. Flightradar24 writes 0 ft while the aircraft reports
+// that it is on the ground, however high the airport lies.
+func flightradar24() export {
+	return export{
+		name:         "Flightradar24",
+		identifiedBy: "Timestamp UTC Callsign Position Altitude Speed Direction",
+		headings: map[string]string{
+			"id": "Callsign", "time": "Timestamp", "name": "Callsign", "alt": "Altitude",
+		},
+		units: map[string]string{
+			"Timestamp": "UTC", "UTC": "UTC", "Altitude": "ft", "Speed": "kt", "Direction": "deg",
+		},
+		position:   "Position",
+		ground:     "0",
+		isOneTrack: true,
 	}
 }

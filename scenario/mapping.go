@@ -26,7 +26,7 @@ const (
 )
 
 func mappingKeys() []string {
-	return []string{headingsKey, valuesKey, ignoreKey, datesKey, hiddenKey, totalsKey, joinKey}
+	return []string{headingsKey, valuesKey, ignoreKey, datesKey, hiddenKey, totalsKey, speedsKey, joinKey}
 }
 
 // mappings holds the entries of the section.
@@ -372,6 +372,8 @@ func mappingsSchema() object {
 				"description": "Says that rows which look like totals are data."},
 			joinKey: object{"type": scalarTypes(),
 				"description": "For roads that are lines, the widest gap to close at the end of a line."},
+			speedsKey: object{"enum": []string{uncheckedSpeeds},
+				"description": "Says that the speeds of recorded tracks have their declared unit, whatever the positions show."},
 			valuesKey: each(each(text, ""), "For each column, what the table's values mean."),
 			ignoreKey: object{"type": append(scalarTypes(), "array", "null"), "items": text,
 				"description": "The headings of columns that are not to be read."},

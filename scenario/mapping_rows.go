@@ -45,4 +45,5 @@ func (b *binder) checkRowChoices(path string, n *node) {
 	}
 	check(hiddenKey, readHidden, skipHidden)
 	check(totalsKey, noTotals)
+	check(speedsKey, uncheckedSpeeds)
 }

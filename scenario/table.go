@@ -126,6 +126,9 @@ func (t *tableReader) read() reflect.Value {
 		return reflect.MakeSlice(t.field.typ, 0, 0)
 	}
 	t.settleDates()
+	if t.purpose == ofRecording && t.log.count == 0 {
+		speedReview{header: t.header, body: t.body, cells: t.cells, log: t.log}.review()
+	}
 	rows := t.readBlocks()
 	t.finish()
 	return rows

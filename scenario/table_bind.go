@@ -32,10 +32,11 @@ func (b *headingBinder) bind(start csvtext.Scanner) bool {
 	}
 	h := b.header
 	if h.purpose == ofRecording {
-		h.recogniseExport()
-	}
-	for _, f := range h.fields {
-		h.columns = append(h.columns, b.findExportedColumn(f))
+		recordingBinder{b}.bindColumns()
+	} else {
+		for _, f := range h.fields {
+			h.columns = append(h.columns, b.findColumn(f))
+		}
 	}
 	before := b.log.count
 	b.checkMapping()

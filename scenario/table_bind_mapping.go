@@ -65,7 +65,7 @@ func (b *headingBinder) absentHelp(e *entry) string {
 // checkTarget checks the column to which heading i is mapped. Another reader of the same file may
 // have columns that this one lacks, so an unknown name is refused only if it looks misspelt.
 func (b *headingBinder) checkTarget(i int, e *entry) {
-	if b.header.columnAt(i) != nil {
+	if b.header.columnAt(i) != nil || b.header.isRecorded(i) {
 		return
 	}
 	if c := b.header.columnNamed(e.Value.Text); c != nil && c.at >= 0 {

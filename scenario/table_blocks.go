@@ -181,6 +181,9 @@ func (t *tableReader) adopt(draft *tableReader) {
 	for i, c := range t.header.columns {
 		c.adopt(&draft.header.columns[i].cellFindings, t.lines.count)
 	}
+	for _, row := range draft.onGround {
+		t.onGround = append(t.onGround, t.lines.count+row)
+	}
 	t.count += draft.count - leadingRows
 	t.lines.extend(draft.lines)
 	t.gaps.extend(draft.gaps)

@@ -23,8 +23,10 @@ type column struct {
 	unitAssumed bool
 	// osmSpeed is set for the column maxspeed of OpenStreetMap, which also holds lists and words.
 	osmSpeed bool
-	// exported is nil unless the table is a known export.
+	// exported is nil unless the table is a known export, or the column has several sources.
 	exported *exportedCells
+	// coordinate is set if the cell holds a whole position.
+	coordinate positionCell
 	// dated is set if the cells are dates.
 	dated bool
 	// order is that of dates that end with the year; see findDateOrder.
@@ -100,6 +102,9 @@ func (c *cellFindings) noteKey(key any, line int) {
 func (c *column) in(row []cell) cell {
 	if c.at < 0 || c.at >= len(row) || (c.applies != nil && !c.applies(row)) {
 		return cell{}
+	}
+	if c.coordinate > 0 {
+		return c.coordinate.of(row[c.at])
 	}
 	return row[c.at]
 }

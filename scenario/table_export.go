@@ -1,27 +1,24 @@
 package scenario
 
 import (
-	"cmp"
 	"fmt"
+	"maps"
 	"math"
-	"reflect"
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/simnode/simnode/internal/reading/quantity"
-	"github.com/simnode/simnode/sim"
 )
 
-// This file reads a recording as the export that its headings identify. Whatever the table's own
-// header, its mapping or the tag heading says comes before the declaration.
+// This file has what a header and its cells mean in the export that the headings identify.
 
 // exportedCells is what an export declares about the cells of one column.
 type exportedCells struct {
 	// sources holds the cells of a row to read, of which the first with a value counts.
 	sources []exportedSource
-	// ageAt is the index of the cell that holds the age of a time, or -1.
-	ageAt int
+	// otherwise is the text of a row in which none has a value.
+	otherwise string
+	// givesUnit is set if the column's unit is the export's.
+	givesUnit bool
 }
 
 type exportedSource struct {
@@ -46,65 +43,86 @@ func declaredFor[T any](declared map[string]T, h cell) (value T) {
 	return value
 }
 
-// findExportedColumn is findColumn for a table that may be an export.
-func (b *headingBinder) findExportedColumn(f *field) *column {
-	found := b.header.exportedHeadings(f)
-	if len(found) == 0 {
-		c := b.findColumn(f)
-		if b.header.export != nil && c.at >= 0 {
-			b.applyExport(c, []int{c.at})
+// recogniseExport finds the export that the header of a recording identifies, if any.
+func (h *tableHeader) recogniseExport() {
+	isAbsent := func(heading string) bool { return h.exportIndex(heading) < 0 }
+	for _, e := range knownExports() {
+		if !slices.ContainsFunc(strings.Fields(e.identifiedBy), isAbsent) {
+			h.export = &e
+			return
 		}
-		return c
-	}
-	h := b.header.cells[found[0]]
-	c := &column{field: f, at: found[0], utc: utcHeading.MatchString(fold(h.Text))}
-	_, unit := cutBrackets(h.Text)
-	if c.numeric() {
-		b.setUnit(c, h, unit)
-	}
-	hasOtherUnit := func(i int) bool {
-		_, other := cutBrackets(b.header.cells[i].Text)
-		return other != unit
-	}
-	b.applyExport(c, slices.DeleteFunc(found, hasOtherUnit))
-	return c
-}
-
-// applyExport gives a column what the export declares about its headings, which are at found.
-func (b *headingBinder) applyExport(c *column, found []int) {
-	e := b.header.export
-	c.exported = &exportedCells{ageAt: -1}
-	for _, i := range found {
-		source := exportedSource{at: i, unknown: declaredFor(e.unknown, b.header.cells[i])}
-		if c.numeric() {
-			source.overflow = declaredFor(e.overflows, b.header.cells[i])
-		} else if _, isNumber := plainNumberIn(source.unknown); isNumber {
-			source.unknown = "" // A text variable gets the mark itself.
-		}
-		c.exported.sources = append(c.exported.sources, source)
-	}
-	if c.time == timeStamp && !b.header.isChosen(c.field) {
-		c.exported.ageAt = b.header.exportIndex(e.age)
-	}
-	if c.measure.Dimension == quantity.Duration {
-		c.order = cmp.Or(b.header.mapping.dateOrder(), e.dates)
-	}
-	// A variable of another dimension, such as a plain number of knots, gets the bare numbers.
-	if c.numeric() && c.unit == "" {
-		c.takeUnit(declaredFor(e.units, b.header.cells[c.at]))
 	}
 }
 
-// exportedCell returns the cell of a row that holds a column's value, as the export means it.
-func (c *column) exportedCell(row []cell) cell {
+// exportIndex returns the index of a declared heading in the header, or -1.
+func (h *tableHeader) exportIndex(heading string) int {
+	if heading == "" {
+		return -1
+	}
+	wanted := exportHeading(heading)
+	isIt := func(c cell) bool { return exportHeading(c.Text) == wanted }
+	return slices.IndexFunc(h.cells, isIt)
+}
+
+// isExported reports whether the export declares heading i.
+func (h *tableHeader) isExported(i int) bool {
+	e := h.export
+	if e == nil {
+		return false
+	}
+	declared := slices.Concat([]string{e.identifiedBy, e.others}, slices.Collect(maps.Values(e.headings)),
+		slices.Collect(maps.Keys(e.units)), slices.Collect(maps.Keys(e.unknown)))
+	own := exportHeading(h.cells[i].Text)
+	isIt := func(heading string) bool { return exportHeading(heading) == own }
+	return slices.ContainsFunc(strings.Fields(strings.Join(declared, " ")), isIt)
+}
+
+// isChosen reports whether the user has said which heading is that of a column.
+func (h *tableHeader) isChosen(f *field) bool {
+	usual, _ := h.mappedHeadings(f)
+	return f.heading != "" || (len(usual) > 0 && h.renamings[usual[0]].entry != nil && !h.restates(usual[0]))
+}
+
+// exportedHeadings returns the indexes of the headings that the export declares for a column. It
+// is empty if the user has chosen a heading, or has added one with the column's own name.
+func (h *tableHeader) exportedHeadings(f *field) []int {
+	if h.export == nil || h.isChosen(f) {
+		return nil
+	}
+	own, _ := h.headingsOf(f, renamed(h.cells, h.renamings))
+	if len(own) > 0 && !h.isExported(own[0]) {
+		return nil
+	}
+	return h.declaredHeadings(f.name)
+}
+
+// declaredHeadings returns the indexes of the headings that an export declares for a column, and to
+// which the mapping gives no other meaning.
+func (h *tableHeader) declaredHeadings(column string) (found []int) {
+	if h.export == nil {
+		return nil
+	}
+	for heading := range strings.FieldsSeq(h.export.headings[column]) {
+		if i := h.exportIndex(heading); i >= 0 && (!h.renamings[i].isSet() || h.restates(i)) {
+			found = append(found, i)
+		}
+	}
+	return found
+}
+
+// recordedCell returns the cell of a row that holds a column's value, as its export means it.
+func (c *column) recordedCell(row []cell) cell {
 	own := c.in(row)
+	if c.exported == nil {
+		return own
+	}
 	for _, source := range c.exported.sources {
 		if source.at >= len(row) {
 			continue
 		}
 		at := row[source.at]
 		text := strings.TrimSpace(at.Text)
-		if text == "" || (c.numeric() && (isMissingMarker(text) || isWordForNoValue(text))) {
+		if text == "" || (c.numeric() && hasNoValue(text)) {
 			continue
 		}
 		meant := source.meaning(text)
@@ -116,7 +134,7 @@ func (c *column) exportedCell(row []cell) cell {
 			return at
 		}
 	}
-	own.Text = ""
+	own.Text = c.exported.otherwise
 	return own
 }
 
@@ -144,20 +162,12 @@ func plainNumberIn(text string) (_ float64, ok bool) {
 	return x, err == nil
 }
 
-// withoutAge returns the time at which a row's position was measured, given the row's time.
-func (c *column) withoutAge(row []cell, time reflect.Value) reflect.Value {
-	if c.exported == nil || c.exported.ageAt < 0 || c.exported.ageAt >= len(row) {
-		return time
-	}
-	age, _ := plainNumberIn(strings.TrimSpace(row[c.exported.ageAt].Text))
-	if isPossible := age > 0 && age < sim.Day.Seconds(); !isPossible {
-		return time
-	}
-	return reflect.ValueOf(sim.Duration(time.Int()) - sim.FromSeconds(age))
+// OnGround reports whether a row of a recording, counted from 0, says that it is on the ground. Its
+// altitude is then 0. It is for simnode itself.
+func (t Table) OnGround(row int) bool {
+	_, found := slices.BinarySearch(t.file.onGround, row)
+	return found
 }
-
-// Export returns the name of the known export that a recording is, or "". It is for simnode itself.
-func (t Table) Export() string { return t.file.export }
 
 // noteExport names the export that a file is, for Scenario.Formats and Scenario.Notes.
 func (d *Document) noteExport(file, export string) {

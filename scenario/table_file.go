@@ -22,7 +22,9 @@ type tableFile struct {
 	units map[string]string
 	// export names the known export that the table is, or is empty.
 	export string
-	use    columnUse
+	// onGround is rowFindings.onGround.
+	onGround []int
+	use      columnUse
 	// features is tableReader.features.
 	features []string
 }
@@ -39,6 +41,7 @@ func (t *tableReader) tableFile() *tableFile {
 	if h.export != nil {
 		table.export = h.export.name
 	}
+	table.onGround = t.onGround
 	table.use = t.use
 	table.use.Read = h.readHeadings()
 	for _, c := range h.columns {
@@ -58,6 +61,9 @@ func (t *tableReader) features() (names []string) {
 	}
 	if t.header.joined.isSet {
 		names = append(names, feature.JoinedTimes)
+	}
+	if t.header.recorded != nil {
+		names = append(names, t.header.recordedFeatures(t.onGround)...)
 	}
 	if t.totals.skippedUnlabelled {
 		names = append(names, feature.Totals)

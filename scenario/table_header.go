@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
@@ -23,6 +22,8 @@ type tableHeader struct {
 	renamings []renaming
 	// export is the known export that a recording is, or nil.
 	export *export
+	// recorded is nil unless the table is a recording.
+	recorded *recordingHeadings
 	// columns has an element for each field, once a headingBinder has bound them.
 	columns []*column
 	// joined is set if two columns hold the days and the times of day of the rows.
@@ -212,64 +213,6 @@ func (h *tableHeader) notesHelp(i int) string {
 		return help
 	}
 	return help + ", or " + h.mapping.addHelp(ignoreKey, "["+yamltree.Quote(h.cells[i].Text)+"]")
-}
-
-// recogniseExport finds the export that the header of a recording identifies, if any.
-func (h *tableHeader) recogniseExport() {
-	isAbsent := func(heading string) bool { return h.exportIndex(heading) < 0 }
-	for _, e := range knownExports() {
-		if !slices.ContainsFunc(strings.Fields(e.identifiedBy), isAbsent) {
-			h.export = &e
-			return
-		}
-	}
-}
-
-// exportIndex returns the index of a declared heading in the header, or -1.
-func (h *tableHeader) exportIndex(heading string) int {
-	if heading == "" {
-		return -1
-	}
-	wanted := exportHeading(heading)
-	isIt := func(c cell) bool { return exportHeading(c.Text) == wanted }
-	return slices.IndexFunc(h.cells, isIt)
-}
-
-// isExported reports whether the export declares heading i.
-func (h *tableHeader) isExported(i int) bool {
-	e := h.export
-	if e == nil {
-		return false
-	}
-	declared := slices.Concat([]string{e.identifiedBy, e.others}, slices.Collect(maps.Values(e.headings)),
-		slices.Collect(maps.Keys(e.units)), slices.Collect(maps.Keys(e.unknown)))
-	own := exportHeading(h.cells[i].Text)
-	isIt := func(heading string) bool { return exportHeading(heading) == own }
-	return slices.ContainsFunc(strings.Fields(strings.Join(declared, " ")), isIt)
-}
-
-// isChosen reports whether the user has said which heading is that of a column.
-func (h *tableHeader) isChosen(f *field) bool {
-	usual, _ := h.mappedHeadings(f)
-	return f.heading != "" || (len(usual) > 0 && h.renamings[usual[0]].entry != nil)
-}
-
-// exportedHeadings returns the indexes of the headings that the export declares for a column. It
-// is empty if the user has chosen a heading, or has added one with the column's own name.
-func (h *tableHeader) exportedHeadings(f *field) (found []int) {
-	if h.export == nil || h.isChosen(f) {
-		return nil
-	}
-	own, _ := h.headingsOf(f, renamed(h.cells, h.renamings))
-	if len(own) > 0 && !h.isExported(own[0]) {
-		return nil
-	}
-	for _, heading := range strings.Fields(h.export.headings[f.name]) {
-		if i := h.exportIndex(heading); i >= 0 && !h.renamings[i].isSet() {
-			found = append(found, i)
-		}
-	}
-	return found
 }
 
 // cutHeading splits the tag heading into a name and the unit in brackets after it, if any.

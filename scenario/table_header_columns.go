@@ -63,7 +63,8 @@ func (h *tableHeader) isForeign(i int) bool {
 func (h *tableHeader) unusedColumns() []int {
 	var unused []int
 	for i, heading := range h.cells {
-		if h.isSpare(i) && !h.isExported(i) && !strings.HasPrefix(heading.Text, notesPrefix) && (heading.Text != "" || h.hasValues[i]) {
+		if h.isSpare(i) && !h.isExported(i) && !h.isRecorded(i) &&
+			!strings.HasPrefix(heading.Text, notesPrefix) && (heading.Text != "" || h.hasValues[i]) {
 			unused = append(unused, i)
 		}
 	}

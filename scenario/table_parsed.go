@@ -55,6 +55,7 @@ type parsedHead struct {
 	Missing  map[string][]int
 	Units    map[string]string
 	Export   string
+	OnGround []int
 	Features []string
 	Use      columnUse
 	Warnings []placedWarning
@@ -188,7 +189,7 @@ func (t parsedTable) encode() ([]byte, error) {
 	head := parsedHead{
 		Rows: t.Rows.Len(), Path: t.file.path, Units: t.file.units, Parts: t.file.parts,
 		Headings: t.file.headings, Missing: t.file.missing, Warnings: t.warnings,
-		Export: t.file.export, Features: t.file.features, Use: t.file.use,
+		Export: t.file.export, OnGround: t.file.onGround, Features: t.file.features, Use: t.file.use,
 	}
 	for _, jump := range t.file.lines.jumps {
 		head.Jumps = append(head.Jumps, [2]int{jump.row, jump.line})
@@ -223,7 +224,8 @@ func loadParsed(path string, slice reflect.Type) (parsedTable, error) {
 		return parsedTable{}, fmt.Errorf("%s has %d rows in %d bytes", path, head.Rows, buffer.Len())
 	}
 	file := &tableFile{path: head.Path, lines: rowLines{count: head.Rows}, headings: head.Headings,
-		missing: head.Missing, units: head.Units, export: head.Export, features: head.Features, use: head.Use}
+		missing: head.Missing, units: head.Units, export: head.Export, onGround: head.OnGround,
+		features: head.Features, use: head.Use}
 	file.parts = head.Parts
 	for _, jump := range head.Jumps {
 		file.lines.jumps = append(file.lines.jumps, rowLine{row: jump[0], line: jump[1]})

@@ -19,6 +19,8 @@ type rowFindings struct {
 	lines rowLines
 	// oddRows counts the rows of a recording that cannot be read.
 	oddRows oddCells
+	// onGround lists the rows of a recording that are on the ground.
+	onGround []int
 	// gaps counts the empty rows above data rows.
 	gaps warnedCells
 }
@@ -27,9 +29,10 @@ type rowFindings struct {
 // value that the next row replaces.
 func (t *tableReader) readRows(typ reflect.Type, end int64, take func(reflect.Value)) {
 	value := reflect.New(typ).Elem()
+	recording := recordingReader{t.header, t.cells, &t.rowFindings, t.countRow, t.parseCell}
 	t.eachRowUntil(end, func(row []cell) (ok bool) {
 		if t.purpose == ofRecording {
-			ok = t.readRecorded(row, value)
+			ok = recording.readRow(row, value)
 		} else {
 			ok = !t.isSummary(row) && t.readRow(row, value)
 		}

@@ -37,7 +37,7 @@ func (r *unusedReview) doubt(code string, i int, f *fault) {
 // places in the table, since they are cached with it.
 func (r *unusedReview) warnOfMapping() {
 	for i, mapped := range r.header.renamings {
-		if mapped.entry != nil && r.header.columnAt(i) == nil && !r.times.refuseSplitTime(i) {
+		if mapped.entry != nil && r.header.columnAt(i) == nil && !r.header.isRecorded(i) && !r.times.refuseSplitTime(i) {
 			r.log.warn(warning.UnknownName, r.header.cells[i], "",
 				faultf(choiceHelp(mapped.entry.Value.Text, "columns", r.header.columnNames()),
 					"the column %s is not used, because it is mapped to the unknown column %s",
@@ -63,7 +63,7 @@ func (r *unusedReview) warnOfMapping() {
 // lacks, since the model would use a default in their place. It returns the other unused columns.
 func (r *unusedReview) refuseLostNumbers(unused []int) []int {
 	if r.header.purpose == ofRecording {
-		return unused // A receiver writes many numbers, whatever the model needs.
+		return r.refuseLostAltitude(unused) // A receiver writes many numbers that no model needs.
 	}
 	if !slices.ContainsFunc(r.header.columns, func(c *column) bool { return c.at < 0 }) {
 		return unused

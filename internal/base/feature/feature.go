@@ -88,6 +88,16 @@ const (
 	ProjectedMap = "converted projection"
 	// KnownExport is a table of tracks in the layout of a known provider.
 	KnownExport = "known export"
+	// RivalExport is one whose speeds show other units than its headings have elsewhere.
+	RivalExport = "export that its speeds identify"
+	// MeasuredTimes is a table of tracks that gives the time or the age of each position.
+	MeasuredTimes = "times of positions"
+	// Hemispheres is a table of tracks that gives the signs of its coordinates as letters.
+	Hemispheres = "letters of hemispheres"
+	// OnGround is a report that says that it is on the ground.
+	OnGround = "report on the ground"
+	// OwnPace is a track that is sparser or faster than the usual limits allow.
+	OwnPace = "track with its own pace"
 	// OrbitHistory is a file of elements that says more about a satellite than one set does, such as
 	// its decay, or from which a satellite is left out.
 	OrbitHistory = "history of a satellite"

@@ -17,7 +17,7 @@ func TestTracksAreCleanedAndEachChangeIsNamed(t *testing.T) {
 	}{
 		{[][2]float64{{0, 0}, {10, 100}}, "0:0 10:100", "[]"},
 		{[][2]float64{{10, 5}, {0, 0}, {20, 9}}, "0:0 10:5 20:9", "[]"},
-		{[][2]float64{{0, 0}, {10, 5}, {10, 6}, {10, 5}}, "0:0 10:5", `line 3: "a" already has a report for this time, so this one is not used (and 1 more`},
+		{[][2]float64{{0, 0}, {10, 5}, {10, 6}, {10, 5}}, "0:0 10:5", `line 3: "a" is already elsewhere at this time, so this report is not used;`},
 		{[][2]float64{{0, 0}, {10, 5}, {20, 905}, {30, 7}}, "0:0 10:5 30:7", `line 3: "a" would need 90 m/s`},
 		{[][2]float64{{0, 0}, {1, 900}, {10, 5}, {20, 6}}, "0:0 10:5 20:6", `line 2: "a" would need`},
 		{[][2]float64{{0, 900}, {10, 5}, {20, 6}}, "10:5 20:6", `line 1: "a" would need`},
@@ -30,9 +30,9 @@ func TestTracksAreCleanedAndEachChangeIsNamed(t *testing.T) {
 	} {
 		tracks := []Track{{ID: "a"}}
 		for i, r := range c.reports {
-			tracks[0].Reports = append(tracks[0].Reports, Report{sim.Time(r[0] * 1e9), sim.Vec{X: r[1]}, i + 1})
+			tracks[0].Reports = append(tracks[0].Reports, Report{At: sim.Time(r[0] * 1e9), Position: sim.Vec{X: r[1]}, Row: i + 1})
 		}
-		warnings := fmt.Sprint(rules.Clean(tracks))
+		warnings := fmt.Sprint(rules.Clean(tracks).Warnings)
 		var got []string
 		for _, r := range tracks[0].Reports {
 			got = append(got, fmt.Sprint(r.At.Sub(0).Seconds(), ":", r.Position.X))

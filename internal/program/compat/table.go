@@ -74,5 +74,10 @@ func since14() []correction {
 		row(v15, "the projections of maps, and positions in their coordinates", "converted projection"),
 		row(v15, agedWaits, "random wait + fork"),
 		row(v15, "the launches, decays and later elements of satellites", "history of a satellite"),
+		row(v15, "the metres of pyopensky", "export that its speeds identify"),
+		row(v15, "the times of stale positions in tracks", "times of positions"),
+		row(v15, "tracks with S or W in a column of its own", "letters of hemispheres"),
+		row(v15, "aircraft on the ground", "report on the ground"),
+		row(v15, "tracks that are sparse or fast", "track with its own pace"),
 	}
 }

@@ -13,6 +13,8 @@
 //   - orbits.go: the model behind the elements of satellites, and their dates of decay
 //   - maps.go: the coordinates of maps and positions, and the sea beside a terrain
 //   - roads.go: the properties of roads that are drawn as lines
+//   - tracks.go: the times, ground and positions of recordings; tracks_pace.go: their gaps and
+//     errors; tracks_speeds.go: the units of their speeds
 package evidence
 
 import (
