@@ -2,6 +2,8 @@
 package voids
 
 import (
+	"cmp"
+	"iter"
 	"math"
 	"slices"
 
@@ -115,14 +117,28 @@ func (m *mean) add(value, weight float64) {
 	m.value += fp.Unfused((value - m.value) * (weight / m.weight))
 }
 
-// interpolate gives each missing cell the mean of the nearest data in eight directions, weighted by
-// the inverse of the distance. Two opposite directions thus interpolate linearly, so that an even
-// slope stays even. The cells must be in ascending order.
+// sight is the nearest data in a direction. Its distance is 0 if there is none.
+type sight struct{ height, distance float64 }
+
+// interpolate fills each missing cell from its row, its column and its two diagonals. Along each
+// line it interpolates linearly, so that an even slope stays even. The error of that grows with the
+// product of the distances to both ends, whose inverse is therefore the line's weight. The cells
+// must be in ascending order.
 func (g grid) interpolate(missing []int32) {
 	means := make([]mean, len(missing))
+	ahead := make([]sight, len(missing))
 	for _, step := range [][2]int{{1, 0}, {0, 1}, {1, 1}, {-1, 1}} {
-		g.look(missing, means, step[0], step[1])
-		g.look(missing, means, -step[0], -step[1])
+		for k, s := range g.look(missing, step[0], step[1]) {
+			ahead[k] = s
+		}
+		for k, behind := range g.look(missing, -step[0], -step[1]) {
+			// A line with one end continues level.
+			a, b := cmp.Or(ahead[k], behind), cmp.Or(behind, ahead[k])
+			if a.distance > 0 {
+				share := a.distance / (a.distance + b.distance)
+				means[k].add(a.height+fp.Unfused((b.height-a.height)*share), 1/(a.distance*b.distance))
+			}
+		}
 	}
 	for k, m := range means {
 		if m.weight > 0 {
@@ -131,30 +147,35 @@ func (g grid) interpolate(missing []int32) {
 	}
 }
 
-// look adds to each mean the nearest data in one direction. It takes the cells in an order in which
-// a cell's neighbour in that direction comes first, so that the cell can take over what that saw.
-func (g grid) look(missing []int32, means []mean, di, dj int) {
-	type sight struct{ height, distance float64 }
-	// seen has the latest sight of each line of cells in the direction.
-	seen := make([]sight, g.columns+g.rows)
-	stride := math.Sqrt(float64(di*di + dj*dj))
+// look yields the index of each missing cell with its sight in one direction. A cell's neighbour in
+// that direction comes first, so that the cell can take over what the neighbour saw.
+func (g grid) look(missing []int32, di, dj int) iter.Seq2[int, sight] {
 	order := slices.All(missing)
 	if dj > 0 || (dj == 0 && di > 0) {
 		order = slices.Backward(missing)
 	}
-	for k, cell := range order {
-		i, j := g.place(cell)
-		s := &seen[((i*dj-j*di)%len(seen)+len(seen))%len(seen)]
-		switch next := (j+dj)*g.columns + i + di; {
-		case !g.has(i+di, j+dj):
-			*s = sight{height: math.NaN()}
-		case math.IsNaN(g.heights[next]):
-			s.distance += stride
-		default:
-			*s = sight{g.heights[next], stride}
-		}
-		if !math.IsNaN(s.height) {
-			means[k].add(s.height, 1/s.distance)
+	stride := math.Sqrt(float64(di*di + dj*dj))
+	return func(yield func(int, sight) bool) {
+		// seen has the latest sight of each line of cells in the direction.
+		seen := make([]sight, g.columns+g.rows)
+		for k, cell := range order {
+			i, j := g.place(cell)
+			line := i*dj - j*di
+			if line < 0 {
+				line += len(seen)
+			}
+			s := &seen[line]
+			switch next := (j+dj)*g.columns + i + di; {
+			case !g.has(i+di, j+dj):
+				*s = sight{}
+			case !math.IsNaN(g.heights[next]):
+				*s = sight{g.heights[next], stride}
+			case s.distance > 0:
+				s.distance += stride
+			}
+			if !yield(k, *s) {
+				return
+			}
 		}
 	}
 }

@@ -32,15 +32,23 @@ func terrain(r *rand.Rand, margin int, height func(i, j int) float64) (heights [
 
 // walk finds the height of a cell without data by going cell by cell in each direction.
 func walk(g grid, cell int) float64 {
-	var sum, weights float64
-	for _, d := range [][2]int{{1, 0}, {1, 1}, {0, 1}, {-1, 1}, {-1, 0}, {-1, -1}, {0, -1}, {1, -1}} {
-		i, j := g.place(int32(cell))
-		for n := 1; g.has(i+n*d[0], j+n*d[1]); n++ {
-			if z := g.heights[(j+n*d[1])*g.columns+i+n*d[0]]; !math.IsNaN(z) {
-				weight := 1 / math.Hypot(float64(n*d[0]), float64(n*d[1]))
-				sum, weights = sum+z*weight, weights+weight
-				break
+	i, j := g.place(int32(cell))
+	end := func(di, dj int) (height, distance float64) {
+		for n := 1; g.has(i+n*di, j+n*dj); n++ {
+			if z := g.heights[(j+n*dj)*g.columns+i+n*di]; !math.IsNaN(z) {
+				return z, math.Hypot(float64(n*di), float64(n*dj))
 			}
+		}
+		return 0, 0
+	}
+	var sum, weights float64
+	for _, d := range [][2]int{{1, 0}, {1, 1}, {0, 1}, {-1, 1}} {
+		z1, d1 := end(d[0], d[1])
+		z2, d2 := end(-d[0], -d[1])
+		if d1*d2 > 0 {
+			sum, weights = sum+(z1*d2+z2*d1)/(d1+d2)/(d1*d2), weights+1/(d1*d2)
+		} else if d := d1 + d2; d > 0 {
+			sum, weights = sum+(z1+z2)/(d*d), weights+1/(d*d)
 		}
 	}
 	return sum / weights
