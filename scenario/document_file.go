@@ -218,6 +218,9 @@ type Table struct {
 //	likely:"kW"      the unit to propose for numbers without one
 //	standard:"yes"   tables usually lack this optional column, so no unused one is taken for it
 //	rare:"yes"       a heading that resembles this optional column gets a warning, not an error
+//	usual_max:"12"   an unused column of larger numbers is not taken for this one
+//	sometimes_used:"yes"  as standard, unless the caller calls Table.UseAllColumns
+//	offers_unread:"yes"   on any column: Table.Unread gives the columns that are not read
 func (v Node) Table(row reflect.Type) (Table, bool) { return v.table(row, ofScenario) }
 
 // Recording is Table for what a receiver or logger wrote. An optional cell that cannot be read, or

@@ -3,6 +3,8 @@ package scenario
 import (
 	"slices"
 	"strings"
+
+	"github.com/simnode/simnode/internal/reading/evidence"
 )
 
 // This file has the questions that the stages ask about the text of a column.
@@ -17,23 +19,26 @@ func (b *tableBody) firstText(c *column) string {
 	return ""
 }
 
-// firstTexts is firstText for several columns, in one pass. The result is indexed like the header.
-func (b *tableBody) firstTexts(columns []int) []string {
-	texts := make([]string, len(b.header.cells))
-	if len(columns) == 0 {
-		return texts
-	}
+// samples returns the first values of some columns, in one pass. The result is indexed like the
+// header.
+func (b *tableBody) samples(columns []int) []evidence.Column {
+	const enough = 100
+	samples := make([]evidence.Column, len(b.header.cells))
+	counts := make([]int, len(samples))
 	open := slices.Clone(columns)
 	for row := range b.rows {
 		for _, i := range open {
-			texts[i] = strings.Clone((&column{at: i}).in(row).Text)
+			if i < len(row) && !meansNothing(row[i].Text) {
+				samples[i].Add(row[i].Text)
+				counts[i]++
+			}
 		}
-		open = slices.DeleteFunc(open, func(i int) bool { return texts[i] != "" })
+		open = slices.DeleteFunc(open, func(i int) bool { return counts[i] == enough })
 		if len(open) == 0 {
 			break
 		}
 	}
-	return texts
+	return samples
 }
 
 // couldHold reports whether the first value in a column is of the column's type.

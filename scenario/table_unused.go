@@ -6,8 +6,6 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/warning"
-	"github.com/simnode/simnode/internal/reading/quantity"
-	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 
 // unusedReview reports the columns of a table and the parts of its mapping that have no effect.
@@ -23,6 +21,7 @@ type unusedReview struct {
 
 // review refuses the unused columns whose values would be lost, and warns of the others.
 func (r *unusedReview) review(unused []int) columnUse {
+	r.refuseBlankColumns()
 	r.warnOfColumns(r.refuseLostNumbers(r.times.refuseSplitTimes(unused)))
 	return r.use
 }
@@ -57,63 +56,6 @@ func (r *unusedReview) warnOfMapping() {
 					"%s lists %s, but no such column is read", r.header.mapping.path(valuesKey), quote(e.Key)))
 		}
 	}
-}
-
-// refuseLostNumbers refuses each unused column of numbers that could be a column which the table
-// lacks, since the model would use a default in their place. It returns the other unused columns.
-func (r *unusedReview) refuseLostNumbers(unused []int) []int {
-	if r.header.purpose == ofRecording {
-		return r.refuseLostAltitude(unused) // A receiver writes many numbers that no model needs.
-	}
-	if !slices.ContainsFunc(r.header.columns, func(c *column) bool { return c.at < 0 }) {
-		return unused
-	}
-	firsts := r.body.firstTexts(unused)
-	return slices.DeleteFunc(unused, func(i int) bool {
-		h := r.header.cells[i]
-		if h.Text == "" || hasWord(h.Text, "id", "index") {
-			return false
-		}
-		var fitting []string
-		for _, c := range r.header.columns {
-			if c.at < 0 && c.couldBe(h.Text, firsts[i]) && !slices.Contains(fitting, c.name) {
-				fitting = append(fitting, c.name)
-			}
-		}
-		if fitting == nil {
-			return false
-		}
-		meant := "COLUMN"
-		if len(fitting) == 1 {
-			meant = fitting[0]
-		}
-		pair := fmt.Sprintf("{%s: %s}", yamltree.Quote(h.Text), meant)
-		help := "to read it, rename it or " + r.header.mapping.addHelp(headingsKey, pair) + "; " + r.header.notesHelp(i)
-		r.doubt(warning.Refused, i, faultf(help,
-			"the column %s is not used, but has numbers that would suit a column which is missing: %s",
-			quote(h.Text), strings.Join(fitting, ", ")))
-		return true
-	})
-}
-
-// couldBe reports whether a column with a heading and a first cell has numbers of f's dimension.
-func (f *field) couldBe(heading, first string) bool {
-	isSeldom := f.tag.Get("standard") == "yes" || f.tag.Get("rare") == "yes"
-	n := cellNumeral(first)
-	if !f.numeric() || isSeldom || n.Body == "" {
-		return false
-	}
-	unit, _ := f.unitIn(heading)
-	if unit != "" {
-		return (&column{field: f}).takeUnit(unit) && n.Rest == ""
-	}
-	if list := words(heading); len(list) > 1 && n.Rest == "" {
-		if _, isUnit := quantity.SpelledUnit(list[len(list)-1]); isUnit {
-			return false // It is of another dimension.
-		}
-	}
-	_, fault := f.parse(first, false)
-	return fault == nil && (n.Rest != "" || f.measure.Name == "")
 }
 
 // warnOfColumns warns of unused columns. Each one that resembles a missing column gets its own

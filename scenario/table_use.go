@@ -22,6 +22,8 @@ type columnUse struct {
 	Unused  []unusedColumn
 	// Doubts holds the findings that one unused column may be a column which the table lacks.
 	Doubts []doubtedColumn
+	// Lost holds the refusals that depend on which columns the run uses.
+	Lost []lostColumn
 	// Unread is empty unless the table offers its unread columns.
 	Unread []unreadColumn
 	// Taken holds the unread columns that a caller has dealt with.

@@ -79,7 +79,7 @@ func warningLines(warnings []placedWarning) (lines []string) {
 
 // runWarnings returns the warnings of a scenario that has been read without problems.
 func (l *loader) runWarnings() []placedWarning {
-	return slices.Concat(l.warnings, l.unused(), l.modelWarnings(), l.rasterWarnings())
+	return slices.Concat(l.warnings, l.unused(), l.lostColumns(), l.modelWarnings(), l.rasterWarnings())
 }
 
 // unused returns warnings for an ignored start, and for the parameters and columns that were given
@@ -141,7 +141,8 @@ func (l *loader) sweepWarnings() []placedWarning {
 		varied := slices.DeleteFunc(here, func(w placedWarning) bool {
 			return !slices.ContainsFunc(l.factors, func(f *factor) bool { return within(f.Path, w.Field) })
 		})
-		warnings = slices.Concat(warnings, varied, point.modelWarnings(), point.rasterWarnings(), point.latePoints(point.end))
+		warnings = slices.Concat(warnings, varied, point.lostColumns(), point.modelWarnings(), point.rasterWarnings(),
+			point.latePoints(point.end))
 	}
 	return append(warnings, unused...)
 }

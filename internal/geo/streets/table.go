@@ -25,14 +25,14 @@ type Row struct {
 	Length   float64 `col:"length" unit:"m" default:"0 m" min:"0 m" max:"1e9 m" zero:"the distance between the nodes, or else the free time at the speed limit"`
 	OneWay   bool    `col:"one_way" default:"false"`
 	Limit    float64 `col:"speed_limit" also:"maxspeed,speed" unit:"m/s" default:"0 m/s" min:"0 m/s" zero:"an open road without a speed limit of its own"`
-	Lanes    float64 `col:"lanes" default:"" above:"0" max:"1e6"`
+	Lanes    float64 `col:"lanes" default:"" above:"0" max:"1e6" usual_max:"12"`
 	Capacity float64 `col:"capacity" unit:"1/h" default:"" above:"0 1/h"`
 	// FreeTime is noTime if it is not given, since 0 is a time.
 	FreeTime float64 `col:"free_time" also:"free_flow_time" unit:"s" default:"1e9 s" min:"0 s" max:"1e9 s"`
 	Signal   bool    `col:"signal" default:"false"`
 	Name     string  `col:"name" default:""`
-	B        float64 `col:"b" default:"0.15" min:"0"`
-	Power    float64 `col:"power" default:"4" min:"0"`
+	B        float64 `col:"b" default:"0.15" min:"0" usual_max:"10" sometimes_used:"yes"`
+	Power    float64 `col:"power" default:"4" min:"0" usual_max:"20" sometimes_used:"yes"`
 }
 
 // PartOfRow returns a struct with only the named fields of Row, to read a table without checking

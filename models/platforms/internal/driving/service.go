@@ -76,6 +76,9 @@ func installRoads(slot *platform.Slot, set *roadsSettings) {
 	if !set.File.Exists() || set.Interval == 0 || set.Sample == 0 {
 		return
 	}
+	if set.Delays == "functions" && !w.UseDelayFunctions(set.File) {
+		return
+	}
 	net, ok := w.ReadStreetsIn(set.units(), set.File, set.Nodes, set.For)
 	if !ok {
 		return
