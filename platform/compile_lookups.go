@@ -148,7 +148,8 @@ func (l *lookup) checkTimes() {
 	spansDays := clocks && last >= sim.Hour.Seconds() && l.compiler.builder.PeekEnd() > sim.Time(sim.Day)
 	switch {
 	case len(columns) > 0 && l.daily && last > 0 && last*3600 <= l.Period:
-		columns[0].Value.Errorf(`if they are hours, write "`+columns[0].Key+`: h"`,
+		columns[0].Value.Errorf(
+			fmt.Sprintf(`write "%s: %s", and %s`, columns[0].Key, units.Blank, quantity.NewMeasure("s").BlankHelp()),
 			"the keys are read as seconds, and end at %g s after midnight", last)
 	case spansDays && l.Period == 0 && l.Otherwise == nil:
 		l.node.Key().Warn(warning.Refused, `add "repeat: 1 d", or give the keys a unit such as h`,

@@ -99,6 +99,9 @@ func fieldType(node scenario.Node, further ...string) script.Type {
 	}
 	_, dim, isUnit := units.Read(word)
 	switch {
+	case word == units.Blank:
+		node.Errorf("replace it by the unit that the numbers are in", "%q is a blank for the unit", word)
+		return script.Type{}
 	case word == "id":
 		return platformType()
 	case word == "bool":

@@ -74,9 +74,6 @@ func rowType(columns []column) reflect.Type {
 	fields := make([]reflect.StructField, len(columns))
 	for i, c := range columns {
 		tag := fmt.Sprintf("col:%q unit:%q %s", c.name, c.typ.Dim.Unit(), c.tag)
-		if c.variable != nil {
-			tag += fmt.Sprintf(" likely:%q", c.variable.unit)
-		}
 		fields[i] = reflect.StructField{
 			Name: fmt.Sprint("Column", i),
 			Type: goType(c.typ),

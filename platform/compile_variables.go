@@ -4,11 +4,8 @@ import (
 	"math"
 	"regexp"
 	"slices"
-	"strings"
 
-	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/base/warning"
-	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 )
@@ -21,8 +18,6 @@ type variable struct {
 	bit     uint64
 	initial *script.Expr
 	set     func(*script.Frame)
-	// unit is the one in which the initial value is written, if that is just a number.
-	unit string
 	// low and high bound the initial values of a numeric variable. If steady is set, the bounds
 	// hold for the whole run: all initial values are known, and no script assigns the variable.
 	low, high float64
@@ -69,7 +64,6 @@ func (t *template) readVariables() {
 			list:    list,
 			bit:     1 << len(t.vars),
 			initial: value,
-			unit:    writtenUnit(e.Value),
 		}
 		if value.OK() {
 			v.Offset = t.addField(e.Key, goType(v.Type))
@@ -83,19 +77,6 @@ func (t *template) readVariables() {
 		t.vars = append(t.vars, v)
 	}
 	t.readCargo()
-}
-
-// writtenUnit returns the unit of a value such as "5 kW", and "" for any other value.
-func writtenUnit(value scenario.Node) string {
-	if !value.IsText() {
-		return ""
-	}
-	_, unit := quantity.CutNumber(value.Text())
-	unit = strings.TrimSpace(unit)
-	if _, _, isUnit := units.Read(unit); !isUnit {
-		return ""
-	}
-	return unit
 }
 
 // firstValue compiles the initial value of a variable, and describes it if it is a list.

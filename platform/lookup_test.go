@@ -243,7 +243,7 @@ func TestTimesThatATableWouldMisreadAreNamed(t *testing.T) {
 		scenarioOf(t, computing(sections, "observe(x, t(now))")).Refused(want)
 	}
 	const daily = "tables: {t: {repeat: 1 d, file: t.csv, columns: {a: time, b: number}}}"
-	scenarioOf(t, computing(daily, "observe(x, t(now))"), "t.csv", "a,b\n0,2\n18,3\n").Refused(`write "a: h"`, "has no unit")
+	scenarioOf(t, computing(daily, "observe(x, t(now))"), "t.csv", "a,b\n0,2\n18,3\n").Refused(`write "a: UNIT"`, "has no unit")
 	for source, isRefused := range map[string]bool{
 		`rows: {"0:00": 1, "6:00": 2}`: true, "file: t.csv, columns: {a: time, b: number}": true,
 		"rows: {0 h: 1, 6 h: 2}": false, `repeat: 1 d, rows: {"6:00": 2}`: false,
@@ -269,13 +269,13 @@ func TestOnlyAUnitThatTheScenarioDeclaresForAColumnCounts(t *testing.T) {
 	scenarioOf(t, with("a: km, b: power"), "t.csv", table).Refused(`"2" has no unit`)
 }
 
-func TestATableOfPlatformsIsRefusedWithTheUnitOfItsVariable(t *testing.T) {
+func TestATableOfPlatformsIsRefusedWithoutTheUnitOfItsNumbers(t *testing.T) {
 	const text = `
 end: 1 s
 templates: {site: {vars: {demand: 5 kW}, rules: [{on: start, do: "gauge(load, by=demand)"}]}}
 platforms: [{template: site, table: t.csv}]
 `
-	scenarioOf(t, text, "t.csv", "name,demand\na,12\n").Refused(`"demand (kW)"`)
+	scenarioOf(t, text, "t.csv", "name,demand\na,12\n").Refused(`"demand (UNIT)"`)
 	scenarioOf(t, text, "t.csv", "name,demand (kW),floors\na,12,3\n").Load()
 	scenarioOf(t, text, "t.csv", "name,x,y\na,24.94,60.17\n").Refused("look like degrees")
 }

@@ -64,10 +64,13 @@ func TestAnOpenUnitIsRefusedWithTheLineThatSettlesIt(t *testing.T) {
 		"an order of coordinates": {"spare: 1", "", "", northward("id,time,Position", `a,TIME,"LAT,8.5"`, 20),
 			`t.csv: {headings: {Position: "<lat,lon or lon,lat>"}}`, "", "t.count", 8},
 		"positions under any heading": {"spare: 1", "", "", northward("id,time,Ort", `a,TIME,POINT Z (8 LAT 70)`, 20),
-			`t.csv: {headings: {Ort: "lon,lat,alt (m)"}}`, "", "height.mean", 70},
+			`t.csv: {headings: {Ort: "lon,lat,alt (UNIT)"}}`, "m", "height.mean", 70},
 	} {
 		t.Run(name, func(t *testing.T) {
 			exportCase(t, c.variable, c.entry, c.more, c.table).Refused(c.line)
+			if strings.Contains(c.line, "UNIT") {
+				exportCase(t, c.variable, c.entry, "mappings:\n  "+c.line, c.table).Refused("a blank for the unit")
+			}
 			line := strings.NewReplacer("UNIT", c.filled, "<lat,lon or lon,lat>", "lat,lon").Replace(c.line)
 			settled := exportCase(t, c.variable, c.entry, "mappings:\n  "+line, c.table)
 			if warnings := strings.Join(settled.Load().Warnings, "\n"); strings.Contains(warnings, "is not used") {

@@ -215,7 +215,6 @@ type Table struct {
 //	clock_help:"..." how to choose between the two, for the refusal of 7:00 without that tag
 //	id_before:"a,b"  the column is an ID: of its headings, only a and b yield to another silently
 //	declared:"yes"   the scenario has stated the tag unit, so numbers need none
-//	likely:"kW"      the unit to propose for numbers without one
 //	standard:"yes"   tables usually lack this optional column, so no unused one is taken for it
 //	rare:"yes"       a heading that resembles this optional column gets a warning, not an error
 //	usual_max:"12"   an unused column of larger numbers is not taken for this one

@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/feature"
+	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/reading/evidence"
 	"github.com/simnode/simnode/internal/reading/quantity"
@@ -304,13 +305,13 @@ func (r *unusedReview) refuseLostAltitude(unused []int) []int {
 	}
 	heading, as := h.cells[lost[0]], altitude.name
 	if unit, _ := altitude.unitIn(heading.Text); unit == "" && cellNumeral(r.body.firstText(&column{at: lost[0]})).Rest == "" {
-		as += " (" + blankUnit + ")"
+		as += " (" + units.Blank + ")"
 	}
 	entry := h.mapping.copyOfEntry()
 	putText(entry, as, headingsKey, singleSpaced(heading.Text))
 	f := faultf("if that is meant, give the entry `columns: {"+altitude.name+": none}`",
 		"the column %s seems to hold altitudes, but is not used, so all tracks would be at 0 m", quote(heading.Text))
-	r.log.warn(warning.Refused, heading, "", f.Advise(diagnosis.MapColumns.As("; otherwise "+h.mapping.proposing(entry))))
+	r.log.warn(warning.Refused, heading, "", f.Advise(diagnosis.MapColumns.As("; otherwise "+h.mapping.proposing(entry, "m"))))
 	return unused
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/reading/evidence"
 	"github.com/simnode/simnode/internal/reading/quantity"
 )
@@ -112,34 +113,36 @@ func (b recordingBinder) proposeAxes(at []int, found []evidence.Positions, isOnE
 	axes, help := strings.Join(order, ","), ""
 	switch {
 	case !isOnEarth:
-		axes = strings.Join([]string{"x", "y", "z"}[:found[0].Axes], ",") + " (" + blankUnit + ")"
+		axes = strings.Join([]string{"x", "y", "z"}[:found[0].Axes], ",") + " (" + units.Blank + ")"
 		help = "if they are degrees, write `space: {kind: earth}`; otherwise "
 	case order == nil && found[0].Axes == 3:
-		axes = "<lat,lon or lon,lat>,alt (" + blankUnit + ")"
+		axes = "<lat,lon or lon,lat>,alt (" + units.Blank + ")"
 		text += ", but does not show which number is which"
 	case order == nil:
 		axes = "<lat,lon or lon,lat>"
 		text += ", but does not show which number is the latitude"
 	case len(order) == 3:
-		axes += " (m)"
+		axes += " (" + units.Blank + ")"
 	}
 	entry := h.mapping.copyOfEntry()
 	putText(entry, axes, headingsKey, heading)
 	b.log.problem(first.Line, first.Column, "",
-		faultf("", "%s", text).Advise(diagnosis.MapColumns.As(help+h.mapping.proposing(entry))))
+		faultf("", "%s", text).Advise(diagnosis.MapColumns.As(help+h.mapping.proposing(entry, "m"))))
 }
 
-// blankUnit stands in a proposal for a unit that the user has to fill in.
-const blankUnit = "UNIT"
-
-// proposing ends a help with an entry that may have blanks.
-func (m tableMapping) proposing(entry *node) string {
+// proposing ends a help with an entry that may have blanks. like has a unit of each dimension that
+// a blank may have.
+func (m tableMapping) proposing(entry *node, like ...string) string {
 	var blanks []string
 	if strings.Contains(entry.Flow(), "<") {
 		blanks = append(blanks, "each <...>")
 	}
-	if strings.Contains(entry.Flow(), "("+blankUnit+")") {
-		blanks = append(blanks, "each "+blankUnit)
+	if strings.Contains(entry.Flow(), "("+units.Blank+")") {
+		var choices []string
+		for _, unit := range like {
+			choices = append(choices, strings.Join(quantity.UnitNames(quantity.NewMeasure(unit).Dimension), ", "))
+		}
+		blanks = append(blanks, "each "+units.Blank+" ("+strings.Join(choices, "; ")+")")
 	}
 	if blanks != nil {
 		return "fill in " + strings.Join(blanks, " and ") + " of this mapping, and put it " + m.pasteable(entry)

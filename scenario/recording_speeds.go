@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/reading/evidence"
 	"github.com/simnode/simnode/internal/reading/quantity"
@@ -217,11 +218,11 @@ func (r speedReview) chooseExport() {
 	}
 	entry := h.mapping.copyOfEntry()
 	for _, i := range open {
-		r.putUnit(entry, i, blankUnit)
+		r.putUnit(entry, i, units.Blank)
 	}
 	f := faultf("", "%s has no unit, and the speeds between the positions do not show whether the file is "+
 		"from %s, or from %s", quote(h.cells[open[0]].Text), shared.name, shared.rival.name)
-	r.log.warn(warning.Refused, h.cells[open[0]], "", f.Advise(diagnosis.MapColumns.As(h.mapping.proposing(entry))))
+	r.log.warn(warning.Refused, h.cells[open[0]], "", f.Advise(diagnosis.MapColumns.As(h.mapping.proposing(entry, "m", "m/s"))))
 }
 
 // readAs gives the columns the units of an export that has the same headings as the present one.
@@ -284,11 +285,11 @@ func (r speedReview) refuse(s declaredSpeeds, shown string) {
 		entry := h.mapping.copyOfEntry()
 		if s.source == inExport {
 			for _, i := range r.exportedMotions() {
-				r.putUnit(entry, i, blankUnit)
+				r.putUnit(entry, i, units.Blank)
 			}
 		}
 		r.putUnit(entry, s.at, shown)
-		f = f.Advise(diagnosis.MapColumns.As("; otherwise " + h.mapping.proposing(entry)))
+		f = f.Advise(diagnosis.MapColumns.As("; otherwise " + h.mapping.proposing(entry, "m", "m/s")))
 	}
 	r.log.warn(warning.Refused, heading, "", f)
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/formats/csvtext"
 	"github.com/simnode/simnode/internal/reading/quantity"
 )
@@ -15,6 +16,8 @@ import (
 // setUnit makes name, which is written in h, the unit of the column's bare numbers.
 func (b *headingBinder) setUnit(c *column, h cell, name string) {
 	switch earlier := c.unit; {
+	case name == units.Blank:
+		b.log.problem(h.Line, h.Column, c.name, c.measure.BlankFlaw(c.name+" ("+name+")"))
 	case !c.takeUnit(name):
 		b.log.problem(h.Line, h.Column, c.name, faultf(fmt.Sprintf("convert the values if necessary and name the column just %q; %s", c.name, c.cellHelp()),
 			"the heading %s specifies the unit %s, which cannot be converted to this column's unit", quote(h.Text), quote(name)))
@@ -68,6 +71,8 @@ func (b *headingBinder) setMappedUnit(c *column, h cell, given string) {
 	other, _ := c.headingUnit(given)
 	e := b.header.renamings[c.at].entry
 	switch {
+	case given == units.Blank:
+		b.mappingProblem(e.Value.At, headingsKey, c.measure.BlankFlaw(e.Value.Text))
 	case given != "" && known && isSure && own != other && !c.isNamedRate(unit):
 		b.mappingProblem(e.Value.At, headingsKey,
 			faultf("leave the unit out here, since the values are converted",
@@ -101,7 +106,7 @@ func (b *headingBinder) unknownUnitHelp(c *column, unit string) string {
 		target = "1/" + strings.Join(periods, "/")
 	}
 	return fmt.Sprintf("convert its numbers to %s in the table; if the brackets hold no unit, write "+
-		"the unit of the numbers here, as \"%s (UNIT)\"", target, c.name)
+		"the unit of the numbers here, as \"%s (%s)\", and %s", target, c.name, units.Blank, c.measure.BlankHelp())
 }
 
 // readUnitRow consumes a row of units below the header, if there is one.

@@ -97,7 +97,7 @@ func TestCertainTotalsAreSkippedAndDaysAreJoinedWithTimes(t *testing.T) {
 func TestADoubtfulTableIsRefusedUnlessItIsStoredOrItsPrintedLineIsAdded(t *testing.T) {
 	printed := regexp.MustCompile("`(mappings: .*?)`")
 	for _, c := range []struct{ content, refusal, stored, settled string }{
-		{"demand\n12", `"12" has no unit.*"demand \(kW\)"`, "12@0", "12@0"},
+		{"demand\n12", `"12" has no unit.*"demand \(UNIT\)"`, "12@0", "12@0"},
 		{"time\n46083.5", "a spreadsheet's dates", "0@12.800972222222223", "0@12.800972222222223"},
 		{"name,demand (kW)\na,4\nb,7\nc,9\nd,20", "may be a total", "4@0 7@0 9@0 20@0", "4@0 7@0 9@0 20@0"},
 		{"name,demand (kW)\na,4\nb,7\nc,9\nAverage,6.7", "is the mean", "4@0 7@0 9@0 6.7@0", "4@0 7@0 9@0 6.7@0"},
@@ -124,6 +124,8 @@ func TestADoubtfulTableIsRefusedUnlessItIsStoredOrItsPrintedLineIsAdded(t *testi
 		}
 		if line := printed.FindStringSubmatch(refusal); line != nil || c.settled != "" {
 			mapping := strings.Replace(line[1], "params.few", "t.csv", 1) // for the streamed table too
+			unit := map[string]string{"demand\n12": "kW", "time\n46083.5": "s"}[c.content]
+			mapping = strings.Replace(mapping, "UNIT", unit, 1)
 			if got := readSites(t, "t.csv", c.content, mapping, 0); got.rows != c.settled {
 				t.Errorf("%q with %s: got %+v, want %s", c.content, line[1], got, c.settled)
 			}

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
@@ -76,16 +77,16 @@ func (r *cellReview) review() {
 
 // refuseBare refuses the numbers of a column for which nothing gives a unit.
 func (r *cellReview) refuseBare(c *column) {
-	unit := cmp.Or(c.tag.Get("likely"), c.measure.Name)
-	heading := r.header.cells[c.at].Text
-	help := fmt.Sprintf("write the unit of the numbers in the cells or in the heading, as in %q", c.name+" ("+unit+")")
-	if r.header.mapping.key != "" && r.header.renamings[c.at].entry == nil {
-		pair := fmt.Sprintf("{%s: %s (%s)}", yamltree.Quote(heading), c.name, unit)
-		help += "; to leave the file as it is, " + r.header.mapping.addHelp(headingsKey, pair)
-	} else if r.header.mapping.key != "" {
-		help = fmt.Sprintf("write the unit of the numbers under %s, as in `%s: %s (%s)`",
-			r.header.mapping.path(headingsKey), yamltree.Quote(heading), c.name, unit)
+	mapping := r.header.mapping
+	heading := yamltree.Quote(r.header.cells[c.at].Text)
+	withBlank := c.name + " (" + units.Blank + ")"
+	help := fmt.Sprintf("write the unit of the numbers in the cells or in the heading, as in %q", withBlank)
+	if mapping.key != "" && r.header.renamings[c.at].entry == nil {
+		help += "; to leave the file as it is, " + mapping.addHelp(headingsKey, fmt.Sprintf("{%s: %s}", heading, withBlank))
+	} else if mapping.key != "" {
+		help = fmt.Sprintf("write the unit of the numbers under %s, as in `%s: %s`", mapping.path(headingsKey), heading, withBlank)
 	}
+	help += "; " + c.measure.BlankHelp()
 	if c.isPointInTime() && isSerialDate(c.bare.first.Text) {
 		help = "if these are a spreadsheet's dates, give the cells the format of a date; otherwise " + help
 	}
@@ -185,7 +186,8 @@ func (r *cellReview) refuseDegrees() []*column {
 		return nil
 	}
 	r.log.warn(warning.Refused, r.header.cells[axes[0].at], axes[0].name,
-		faultf(degreesHelp+`; if they are metres, write the headings "x (m)" and "y (m)"`,
+		faultf(fmt.Sprintf(`%s; if they are lengths, write the headings "x (%s)" and "y (%[2]s)", and %s`,
+			degreesHelp, units.Blank, axes[0].measure.BlankHelp()),
 			"the coordinates have no unit, and look like degrees"))
 	return axes
 }

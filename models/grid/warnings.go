@@ -5,9 +5,11 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/reading/evidence"
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -161,13 +163,13 @@ func (p *Params) reviewLengths(w *warnings) {
 		}
 	}
 	code := warning.AssumedUnit
-	reason := `the line is over %d km long, which is unusual in a distribution network; ` +
-		`for metres, write "length (m)" or "750 m"`
+	help := `if the unit is wrong, write the heading "length (` + units.Blank + `)", and ` +
+		quantity.NewMeasure("km").BlankHelp()
+	reason := `the line is over %d km long, which is unusual in a distribution network; ` + help
 	if evidence.AreMetres(lengths) {
 		code = warning.Refused
 		reason = `most lines are over %d km long, which those of a distribution network are not; ` +
-			`correct their unit, as in "length (m)" or "length (ft)", ` +
-			`or, if the lengths are right, give these lines faults_per_year`
+			`if the lengths are right, give these lines faults_per_year; ` + help
 	}
 	warnOfRows(w, code, "lines", p.Lines, fmt.Sprintf(reason, evidence.LongestFeederKM),
 		func(l Line) bool { return failsByLength(l) && l.Length > evidence.LongestFeederKM })

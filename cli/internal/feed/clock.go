@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/units"
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/internal/reading/wallclock"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/scenario"
@@ -38,7 +40,7 @@ func (c *clock) parseStamp(text, unit string) (stamp, error) {
 	}
 	if err != nil || d > 6*earliestUnixTime {
 		return stamp{}, fmt.Errorf("its time %.40q is not an ISO date, Unix time or duration; "+
-			"specify the unit of a number as in time=COLUMN:us", text)
+			"for a number, write time=COLUMN:%s, and %s", text, units.Blank, quantity.NewMeasure("s").BlankHelp())
 	}
 	c.assumed = assumed
 	return stamp{int64(d), d >= earliestUnixTime}, nil

@@ -14,6 +14,10 @@ import (
 	"github.com/simnode/simnode/internal/base/spelling"
 )
 
+// Blank stands in a remedy for the unit of numbers that have none. A guess that is ready to paste
+// would be pasted, and give wrong numbers without a word.
+const Blank = "UNIT"
+
 // Dim is a dimension: the powers of metre, second, kilogram, degree, kelvin and decibel. The zero
 // Dim is that of a plain number.
 type Dim struct {

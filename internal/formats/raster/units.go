@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/formats/crs"
 	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/internal/formats/raster/internal/geotiff"
@@ -100,13 +101,18 @@ func heightsOf(m *geotiff.Image) (metres float64, unknown string) {
 // doubtUnit returns a warning about the unit of the values, or nil. The values of a field may be
 // something other than heights, such as temperatures, or rain in millimetres.
 func (r *Reader) doubtUnit(format crs.Format) *flaw.Flaw {
+	const fillIn = ", and replace " + units.Blank + " by the unit that the heights are in: m, ft, cm"
 	switch {
+	case r.unknownUnit == units.Blank:
+		f := flaw.New("run gdal_edit -units "+units.Blank+" FILE again"+fillIn, "the values still have a blank for the unit")
+		f.Refuses = true
+		return f
 	case r.System.Kind == crs.Feet && r.metres == 0 && r.unknownUnit == "" && !r.System.NamesHeights:
 		return flaw.New("if they are heights, specify their unit, for example with: "+
-			"gdal_translate FILE out.tif && gdal_edit -units ft out.tif, or -units m",
+			"gdal_translate FILE out.tif && gdal_edit -units "+units.Blank+" out.tif"+fillIn,
 			"the coordinates are in feet, but the values have no unit, and are used as they are")
 	case format == crs.Terrain && r.unknownUnit != "":
-		return flaw.New("specify a unit of length, for example with: gdal_edit -units m FILE, or -units ft",
+		return flaw.New("specify a unit of length, for example with: gdal_edit -units "+units.Blank+" FILE"+fillIn,
 			"the height unit %s is unknown, so metres are assumed",
 			flaw.Quote(r.unknownUnit))
 	case format == crs.Raster && r.metres == millimetre:

@@ -60,3 +60,17 @@ func TestLongitudesCountFromThePrimeMeridian(t *testing.T) {
 		}
 	}
 }
+
+func TestTheRemedyForAnUnknownUnitHasABlankThatMustBeFilledIn(t *testing.T) {
+	for unit, isRefused := range map[string]bool{"furlong": false, "UNIT": true} {
+		metadata := `<Item name="UNITTYPE" sample="0" role="unittype">` + unit + `</Item>`
+		fields := image(1, 1, 32632, 5e5, 5e6, 10, 10).with(tags{42112: metadata})
+		g, err := geodata.ReadGrid("", tiff(fields, encode([]float64{1})), nil, false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if w := g.Warnings[0]; !strings.Contains(w.Help, "-units UNIT") || (isRefused && !w.Refuses) {
+			t.Errorf("%s: got %+v", unit, *w)
+		}
+	}
+}

@@ -10,6 +10,7 @@
 // a file:
 //
 //   - grids.go: the lengths of power lines, and the steps of hourly profiles
+//   - labels.go: the extra numbers of any table that are no amounts
 //   - orbits.go: the model behind the elements of satellites, and their dates of decay
 //   - maps.go: the coordinates of maps and positions, and the sea beside a terrain
 //   - roads.go: the properties of roads that are drawn as lines

@@ -169,6 +169,23 @@ func (m Measure) Expected() string {
 		strings.Join(UnitNames(m.Dimension), ", "))
 }
 
+// BlankHelp says what may take the place of units.Blank.
+func (m Measure) BlankHelp() string {
+	const help = "replace " + units.Blank + " by the unit that the numbers are in"
+	if names := UnitNames(m.Dimension); names != nil {
+		return help + ": " + strings.Join(names, ", ")
+	}
+	if m.Name == "" {
+		return help + ", which is 1 for plain numbers"
+	}
+	return help + ", which must convert to " + m.Name
+}
+
+// BlankFlaw refuses a text in which units.Blank has not been filled in.
+func (m Measure) BlankFlaw(text string) *flaw.Flaw {
+	return flaw.New(m.BlankHelp(), "%s still has a blank for the unit", flaw.Quote(text))
+}
+
 // Limits on the length and exponent of a number, which keep exact arithmetic fast.
 const (
 	MaxNumberText = 64
@@ -276,6 +293,8 @@ func (m Measure) unitFlaw(text, name string) *flaw.Flaw {
 	_, dim, known := units.Read(name)
 	known = known && dim != (units.Dim{})
 	switch {
+	case name == units.Blank:
+		return m.BlankFlaw(text)
 	case known && dim.InDecibels() && m.Name != "":
 		return flaw.New(m.Expected(), "%s is not converted to %s here", flaw.Quote(text), m.Name)
 	case known && (m.Own() || m.Implied != ""):
