@@ -22,8 +22,8 @@ type (
 )
 
 // ReadStreets reads the roads for a profile: "cars", "bicycles" or "walking". The file may hold
-// OpenStreetMap data, lines in a format such as GeoJSON, osmnx edges, or TNTP. Positions are in the
-// given kind of space. A parameter that may name a Shapefile needs the tag geo:"yes".
+// OpenStreetMap data, lines in a format such as GeoJSON, osmnx edges, GMNS or TNTP. Positions are
+// in the given kind of space. A parameter that may name a Shapefile or GMNS needs the tag geo:"yes".
 //
 // Pass each of the Warnings on, as in b.Warn(w.Code("doubtful-geography"), file.Name, "%v", w).
 // That refuses a file which would be misread, but lets stored runs open.
@@ -34,5 +34,6 @@ func ReadStreets(file sim.File, space sim.SpaceKind, profile string) (*Streets, 
 		return nil, err
 	}
 	network.Warnings = append(network.Warnings, streets.DoubtsOf(network).WithoutMapping()...)
+	network.Warnings = append(network.Warnings, streets.Refusals(network)...)
 	return network, nil
 }

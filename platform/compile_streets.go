@@ -40,6 +40,9 @@ func (gf *geoFiles) streetFile(node scenario.Node) (*streetFile, bool) {
 	gf.builder.Uses(feature.Roads)
 	return scenario.ReadGeographic(gf.source.resolved(node), func(data []byte) (*streetFile, error) {
 		f := &streetFile{format: streets.FormatOf(data)}
+		if f.format == streets.Known && !streets.IsKnown(data, translationOf(gf.source.resolved(node))) {
+			f.format = streets.Table
+		}
 		if f.format != streets.Table {
 			f.data = data
 		}
@@ -56,25 +59,28 @@ func (gf *geoFiles) readStreets(
 	if !ok {
 		return nil, false
 	}
-	key := streetKey{Options: streets.Options{Profile: profile, Earth: gf.world.earth}}
-	if f.format == streets.TNTP {
-		key.Units = units
-	} else if units != (streets.Units{}) {
-		file.Warn(warning.UnusedInput, "remove them; a table has its units in its headings",
-			"the settings for the units and capacities of TNTP are not used for this format")
-	}
+	key := streetKey{Options: gf.streetOptions(file, f.format, units, profile)}
+	// Where it makes no difference, drivers share the network of the traffic.
+	key.IgnoresCapacity = row != reflect.TypeFor[streets.Row]() && listsLinks(f.format)
 	if f.format == streets.Table {
 		key.row = row
 	}
 	var places *streets.Places
-	if nodes.Exists() && (f.format == streets.OSM || f.format == streets.Features) {
+	switch {
+	case !nodes.Exists():
+	case f.format == streets.OSM || f.format == streets.Features:
 		nodes.Warn(warning.UnusedInput,
 			"remove it", "not used, because %s contains the positions", gf.source.resolved(file).Text())
-	} else if nodes.Exists() {
+	case f.format == streets.Known:
+		key.nodes, places, ok = gf.readKnownJunctions(nodes)
+	default:
 		key.nodes, places, ok = gf.readJunctions(nodes)
-		if !ok {
-			return nil, false
+	}
+	if !ok {
+		if f.format == streets.Table {
+			gf.source.resolved(file).Table(row) // Its problems need not wait for another try.
 		}
+		return nil, false
 	}
 	if places != nil && len(places.Junctions) > 0 {
 		key.landmark = places.Junctions[0].At
@@ -99,13 +105,17 @@ func (gf *geoFiles) readStreets(
 	gf.builder.Uses(streets.FeaturesOf(network)...)
 	if !slices.Contains(gf.networks, network) {
 		gf.networks = append(gf.networks, network)
-		if f.format == streets.OSM {
+		if f.format == streets.OSM || f.format == streets.Known {
 			gf.addFixed(file, network)
 		}
 		for _, w := range network.Warnings {
 			gf.warn(warning.DoubtfulGeography, file, w)
 		}
 		refuseDoubts(gf.source.resolved(file), streets.DoubtsOf(network))
+		refuseQuestions(gf.source.resolved(file), streets.QuestionsOf(network))
+		if format := streets.KnownFormatOf(network); format != "" {
+			gf.source.resolved(file).NoteFormat(format)
+		}
 		for _, note := range network.Notes {
 			gf.doc.Note("%s: %s", gf.source.resolved(file).Text(), note)
 		}
@@ -118,7 +128,7 @@ func (gf *geoFiles) readStreets(
 	return network, true
 }
 
-// addFixed tells the atlas of roads from OpenStreetMap, which choose their own plane.
+// addFixed tells the atlas of roads from OpenStreetMap or GMNS, which choose their own plane.
 func (gf *geoFiles) addFixed(file scenario.Node, network *geo.Streets) {
 	var all extent
 	for _, j := range network.Junctions {
@@ -137,10 +147,20 @@ func (gf *geoFiles) streetReader(
 	switch f.format {
 	case streets.Table:
 		table, ok := gf.source.resolved(file).Table(row)
+		if !ok {
+			return nil, false
+		}
 		table.Release()
+		hasOneWay := table.Has("one_way") || table.Missing(0, "one_way")
+		if !hasOneWay && o.OneWay == "" && !slices.ContainsFunc([]string{"directed", "two_way"}, table.Has) {
+			refuseUnreadDirections(table)
+		}
 		return func() (*geo.Streets, error) {
-			return o.FromRows(streets.RowsOf(table.Rows), places)
-		}, ok
+			return o.FromRows(streets.LinkTable{Rows: streets.RowsOf(table.Rows), HasOneWay: hasOneWay}, places)
+		}, true
+	case streets.Known:
+		translation := translationOf(gf.source.resolved(file))
+		return func() (*geo.Streets, error) { return o.ReadKnown(f.data, places, translation) }, true
 	case streets.Features:
 		lines, ok := gf.readFeatures(file)
 		mapping := roadMapping(gf.source.resolved(file))

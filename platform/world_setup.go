@@ -84,7 +84,7 @@ func (w *World) ReadStreets(file, nodes scenario.Node, profile string) (*geo.Str
 	return w.ReadStreetsIn(geo.StreetUnits{}, file, nodes, profile)
 }
 
-// ReadStreetsIn is like ReadStreets, with units for a TNTP network.
+// ReadStreetsIn is like ReadStreets, with units for a TNTP network or for the capacities of a table.
 func (w *World) ReadStreetsIn(
 	units geo.StreetUnits, file, nodes scenario.Node, profile string,
 ) (*geo.Streets, bool) {
@@ -94,7 +94,8 @@ func (w *World) ReadStreetsIn(
 // ReadEmptyStreets is ReadStreets for roads without traffic. Of a table, it reads only the columns
 // from, to, length, one_way, speed_limit and free_time.
 func (w *World) ReadEmptyStreets(file, nodes scenario.Node, profile string) (*geo.Streets, bool) {
-	row := streets.PartOfRow("From", "To", "Length", "OneWay", "Limit", "FreeTime")
+	row := streets.PartOfRow("From", "To", "Length", "Limit", "FreeTime",
+		"OneWay", "Directed", "TwoWay", "Direction", "BackLimit", "BackTime")
 	return w.compiler.files.readStreets(geo.StreetUnits{}, file, nodes, profile, row)
 }
 

@@ -23,8 +23,8 @@ func ReadFile[T any](v Node, parse func(data []byte) (T, error)) (result T, ok b
 	return readAs(v, false, parse)
 }
 
-// ReadGeographic is ReadFile, except that a Shapefile comes as a zip archive with its side files,
-// and that a workbook comes as CSV even if its name chooses no sheet.
+// ReadGeographic is ReadFile, except that a Shapefile or GMNS comes as a zip archive with its side
+// files, and that a workbook comes as CSV even if its name chooses no sheet.
 func ReadGeographic[T any](v Node, parse func(data []byte) (T, error)) (result T, ok bool) {
 	return readAs(v, true, parse)
 }
@@ -35,7 +35,7 @@ func readAs[T any](v Node, geographic bool, parse func(data []byte) (T, error)) 
 			v.Errorf(refusal.Help, "%s", refusal.Text)
 			return false
 		}
-		if geographic && sidefiles.Kind(name) == sidefiles.Shapefile {
+		if geographic && (sidefiles.Kind(name) == sidefiles.Shapefile || sidefiles.IsGMNS(name, data)) {
 			var failed *fault
 			v.doc.files.mu.Lock()
 			data, failed = packSideFiles(v.doc.files.source, name, data)

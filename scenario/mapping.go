@@ -23,10 +23,14 @@ const (
 	datesKey    = "dates"
 	// joinKey is for a file of roads that are lines.
 	joinKey = "join_within"
+	// These are for a table of the links of roads.
+	oneWayKey       = "one_way"
+	checkLengthsKey = "check_lengths"
 )
 
 func mappingKeys() []string {
-	return []string{headingsKey, valuesKey, ignoreKey, datesKey, hiddenKey, totalsKey, speedsKey, joinKey}
+	return []string{headingsKey, valuesKey, ignoreKey, datesKey, hiddenKey, totalsKey, speedsKey, joinKey,
+		oneWayKey, checkLengthsKey}
 }
 
 // mappings holds the entries of the section.
@@ -204,6 +208,11 @@ func (b *binder) checkMapping(path string, n *node) bool {
 	if gap := n.Present(joinKey); gap != nil && (isTableKey(name) || filetype.Table.Matches(name)) {
 		b.add(gap.At, join(path, joinKey), faultf("remove it", "this is for a file of lines, not for a table"))
 	}
+	for _, key := range []string{oneWayKey, checkLengthsKey} {
+		if given := n.Present(key); given != nil && given.Text != "true" && given.Text != "false" {
+			b.add(given.At, join(path, key), faultf("allowed: true, false", "unknown choice %s", given.Flow()))
+		}
+	}
 	b.checkRowChoices(path, n)
 	return b.count == before
 }
@@ -370,6 +379,10 @@ func mappingsSchema() object {
 				"description": "What happens to the hidden and filtered rows of a sheet."},
 			totalsKey: object{"enum": []string{noTotals},
 				"description": "Says that rows which look like totals are data."},
+			oneWayKey: object{"type": "boolean",
+				"description": "For a table of links, whether the rows that state no direction are one-way."},
+			checkLengthsKey: object{"type": "boolean",
+				"description": "For a table of links, false if its lengths are right, whatever its nodes suggest."},
 			joinKey: object{"type": scalarTypes(),
 				"description": "For roads that are lines, the widest gap to close at the end of a line."},
 			speedsKey: object{"enum": []string{uncheckedSpeeds},

@@ -103,6 +103,12 @@ func (t *tableFile) headingOf(c *evidence.Column) headingCell {
 	return t.use.Unread[i].Heading
 }
 
+// Has reports whether the table has values in one of the columns that it reads.
+func (u Unread) Has(column string) bool {
+	_, has := u.file.headings[column]
+	return has
+}
+
 // Take says that the caller has dealt with some of the Columns, so that no table reports them as
 // unused.
 func (u Unread) Take(columns ...*evidence.Column) {

@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/feature"
@@ -10,7 +11,7 @@ import (
 )
 
 func readMap(file sim.File, earth bool) (*streets.Network, error) {
-	return streets.Options{Profile: streets.Cars, Earth: earth}.Read(file.Data, nil)
+	return streets.Options{Profile: streets.Cars, Earth: earth, IgnoresCapacity: true}.Read(file.Data, nil)
 }
 
 // fromMap returns a copy of the parameters whose roads and junctions are read from p.Map. A file
@@ -59,7 +60,7 @@ func (p Params) fromMap(b *sim.Builder) (*Params, error) {
 	if c := streets.ConversionOf(network); c != nil && c.IsFromProjection() {
 		b.Uses(feature.ProjectedMap)
 	}
-	for _, w := range network.Warnings {
+	for _, w := range slices.Concat(network.Warnings, streets.Refusals(network)) {
 		b.Warn(w.Code(warning.DoubtfulGeography), "params.map", "%s: %v", p.Map.Name, w)
 	}
 	for _, doubt := range streets.DoubtsOf(network).WithoutMapping("lanes") {

@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/sim"
@@ -122,27 +121,15 @@ func (p *Params) Warnings() (warnings []sim.ParamError) {
 	warn(warning.Unreachable, cutOff,
 		fmt.Sprintf("is cut off from %q, so some destinations are unreachable", hub),
 		"remove it, or connect it")
-	return append(warnings, p.shortRoad(r)...)
+	return slices.Concat(warnings, p.doubtDirections(r), p.doubtLengths(), p.shortRoad(r))
 }
 
 func (p *Params) shortRoad(r *review) []sim.ParamError {
-	at := map[string]sim.Node{}
+	distance := p.distances()
 	longest := 0.0
 	var first []sim.ParamError
-	for _, j := range p.Junctions {
-		at[j.Name] = j
-	}
-	for _, j := range p.EarthJunctions {
-		at[j.Name] = sim.Node{X: j.Lon, Y: j.Lat}
-	}
 	for i, road := range p.Roads {
-		from, to := at[road.From], at[road.To]
-		length := fp.Hypot(to.X-from.X, to.Y-from.Y)
-		if len(p.EarthJunctions) > 0 {
-			east := math.Remainder(to.X-from.X, 360) * sim.Cos(to.Y*math.Pi/180)
-			length = metresPerDegree * fp.Hypot(east, to.Y-from.Y)
-		}
-		length = cmp.Or(road.Length, length)
+		length := cmp.Or(road.Length, distance(road))
 		longest = max(longest, length)
 		limit := p.limit(road)
 		if first == nil && !r.unused[i] && length > 0 && inCells(length, limit) < limit {

@@ -128,3 +128,17 @@ func TestLanesAreFoundBehindUnusedOnes(t *testing.T) {
 		t.Errorf("got lanes %s, want 0 1 1", got)
 	}
 }
+
+func TestATableThatWouldBeMisreadIsRefused(t *testing.T) {
+	const rows = "a,b,150,1\nb,a,150,1\nb,c,150,1\nc,b,150,1\nc,a,150,1\n"
+	junctions := modeltest.Table(t, "junctions", "name,x (m),y (m)\na,0,0\nb,45,0\nc,22,39")
+	for _, c := range []struct{ header, want string }{
+		{"from,to,length (ft),_note\n", "4 of 5 rows are listed again in reverse"},
+		{"from,to,length (ft),directed\n", "{headings: {directed: one_way}"},
+		{"from,to,length (m),one_way\n", "as if ft were read as m"},
+	} {
+		if got := messages(modeltest.Table(t, "roads", c.header+rows), junctions); !strings.Contains(got, c.want) {
+			t.Errorf("got %s, want %s", got, c.want)
+		}
+	}
+}

@@ -18,11 +18,13 @@ const (
 
 // Road is a row of the table of roads.
 type Road struct {
-	From   string  `col:"from" also:"u,source" doc:"junction at one end"`
+	From   string  `col:"from" also:"u,source" offers_unread:"yes" doc:"junction at one end"`
 	To     string  `col:"to" also:"v,target" doc:"junction at the other end"`
 	Length float64 `col:"length" unit:"m" default:"0 m" min:"0 m" zero:"the distance between the junctions" doc:"length of the road; if empty, the distance between its junctions"`
 	OneWay bool    `col:"one_way" default:"false" doc:"whether it has only the lane from the first junction to the second"`
 	Limit  float64 `col:"limit" unit:"m/s" default:"0 m/s" min:"0 m/s" zero:"no speed limit" doc:"speed limit, rounded to a multiple of 27 km/h; if empty, there is none"`
+	// Way tells whether the row has a value for OneWay.
+	Way sim.Presence `of:"one_way" hash:"no"`
 }
 
 // lane is a road in one direction. Road i has the lanes 2i and, on the way back, 2i + 1.

@@ -22,7 +22,7 @@ type Params struct {
 	Destinations   int             `default:"200" min:"2" max:"1000000" needs:"roads|map" doc:"maximum number of junctions chosen at random as destinations"`
 	Patience       sim.Duration    `default:"30 s" min:"1 s" needs:"roads|map" fork:"yes" doc:"waiting time at a junction after which a driver takes any road"`
 	Warmup         sim.Duration    `default:"0 s" min:"0 s" time:"point" doc:"start of the period covered by the results"`
-	Map            sim.File        `default:"" added:"yes" geo:"yes" fork:"no" doc:"instead of roads: OpenStreetMap, lines in GeoJSON, the edges of osmnx, or TNTP"`
+	Map            sim.File        `default:"" added:"yes" geo:"yes" fork:"no" doc:"instead of roads: OpenStreetMap, lines in GeoJSON, the edges of osmnx, GMNS or TNTP"`
 }
 
 // lookahead is the delay of every event between junctions. They arrive before the next step.

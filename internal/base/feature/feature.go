@@ -114,6 +114,11 @@ const (
 
 // The features of road networks.
 const (
+	// LinkColumns is a table of links with directions under another heading than one_way, or with
+	// capacities per lane, a factor for them, or values for the way back.
+	LinkColumns = "further columns of links"
+	// FittedLengths is a TNTP network whose unit of length comes from the positions of its nodes.
+	FittedLengths = "unit of length from the nodes"
 	// RoadProperties is a file of lines whose classes or directions are told by their values.
 	RoadProperties = "road properties by their values"
 	// JoinedEnds is a file of lines in which an end is joined to a line across a gap.

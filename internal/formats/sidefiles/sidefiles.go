@@ -55,25 +55,33 @@ func besides(kind string) []string {
 // returns nil for a missing file. The archive is part of a scenario's hash, so the archive's layout
 // must not change.
 func Pack(name string, data []byte, read func(name string) []byte) []byte {
+	if IsGMNS(name, data) {
+		return packGMNS(name, data, read)
+	}
 	stem, _ := split(name)
-	extensions := []string{Kind(name)}
+	names := []string{"file" + Kind(name)}
 	contents := [][]byte{data}
 	for _, extension := range besides(Kind(name)) {
 		for _, spelling := range []string{extension, strings.ToUpper(extension), extension + ".gz"} {
 			if side := read(stem + spelling); side != nil {
-				extensions = append(extensions, extension)
+				names = append(names, "file"+extension)
 				contents = append(contents, side)
 				break
 			}
 		}
 	}
+	return archive(names, contents)
+}
+
+// archive returns an archive of some files, or the content of the only one.
+func archive(names []string, contents [][]byte) []byte {
 	if len(contents) == 1 {
-		return data
+		return contents[0]
 	}
 	var out bytes.Buffer
 	z := zip.NewWriter(&out)
 	for i, content := range contents { // Writing to memory cannot fail.
-		w, _ := z.CreateHeader(&zip.FileHeader{Name: "file" + extensions[i]})
+		w, _ := z.CreateHeader(&zip.FileHeader{Name: names[i]})
 		_, _ = w.Write(content)
 	}
 	_ = z.Close()

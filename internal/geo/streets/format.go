@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/formats/flaw"
+	"github.com/simnode/simnode/internal/formats/sidefiles"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/geo/osm"
 	"github.com/simnode/simnode/sim"
@@ -27,6 +28,8 @@ const (
 	OSMnx
 	// TNTP is a network or its nodes.
 	TNTP
+	// Known is a table of links in a known format, or an archive of the tables of GMNS.
+	Known
 )
 
 var (
@@ -38,6 +41,8 @@ var (
 func FormatOf(data []byte) Format {
 	if osm.Is(data) {
 		return OSM
+	} else if tables, err := sidefiles.UnpackGMNS(data); tables != nil || err != nil {
+		return Known
 	} else if start := string(data[:min(len(data), 4)]); start == "\x00\x00\x27\x0a" ||
 		start == "PK\x03\x04" {
 		return Features // a Shapefile, or an archive with one
@@ -58,14 +63,22 @@ func FormatOf(data []byte) Format {
 	case has("osmid") && (osmnxEdges || osmnxNodes):
 		return OSMnx
 	}
+	if s, _ := openSheet(line, Translation{}); formatWith(s.headings) != nil {
+		return Known
+	}
 	return Table
 }
 
-// Read reads roads in any format but Table. places is for OSMnx and TNTP, and may be nil.
+// KnownFormatOf returns the name of the known format in which a network was read, or "".
+func KnownFormatOf(n *Network) string { return n.formatName }
+
+// Read reads roads in any format but Table. places is for OSMnx, TNTP and Known, and may be nil.
 func (o Options) Read(data []byte, places *Places) (*Network, error) {
 	switch format := FormatOf(data); format {
 	case OSM:
 		return o.readOSM(data)
+	case Known:
+		return o.ReadKnown(data, places, Translation{})
 	case Features:
 		f, err := geodata.Read(data, o.Earth)
 		if err != nil {
@@ -82,7 +95,7 @@ func (o Options) Read(data []byte, places *Places) (*Network, error) {
 			case format == OSMnx:
 				return b.readOSMnx(text, places)
 			}
-			return problemf(0, "expected OpenStreetMap, GeoJSON, GPX, TNTP or the edges of osmnx",
+			return problemf(0, "expected OpenStreetMap, GeoJSON, GPX, GMNS, TNTP or the edges of osmnx",
 				"the file is not in a known road network format")
 		})
 	}

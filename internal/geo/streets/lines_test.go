@@ -164,12 +164,12 @@ func TestOneNetworkInThreeFormatsHasTheSameLinks(t *testing.T) {
 	fromLines := read(t, Cars, drawn(`11 51 "lanes": 4, "maxspeed": 36`, `51 55 "oneway": true`,
 		`55 11 "maxspeed": 72`, `55 59`))
 	row := func(from, to string, limit, lanes float64, oneWay bool) Row {
-		return Row{From: from, To: to, Limit: limit * kmh, Lanes: lanes, OneWay: oneWay, FreeTime: noTime}
+		return Row{From: from, To: to, Limit: limit * kmh, Lanes: lanes, OneWay: fmt.Sprint(oneWay), FreeTime: noTime}
 	}
-	fromRows, err := Options{Profile: Cars, Earth: true}.FromRows([]Row{
+	fromRows, err := Options{Profile: Cars, Earth: true}.FromRows(LinkTable{HasOneWay: true, Rows: []Row{
 		row("11", "51", 36, 2, false), row("51", "55", 50, 1, true),
 		row("55", "11", 72, 1, false), row("55", "59", 50, 1, false),
-	}, &Places{Junctions: fromOSM.Junctions})
+	}}, &Places{Junctions: fromOSM.Junctions})
 	if err != nil {
 		t.Fatal(err)
 	}

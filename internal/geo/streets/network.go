@@ -27,6 +27,10 @@ type Network struct {
 
 	conversion *crs.Conversion
 	doubts     Doubts
+	questions  []Question
+	// formatName is that of a known format of tables, or "".
+	formatName string
+	zones      []Zone
 	// features lists what the network uses, by the names of package feature.
 	features []string
 	// whole is nil unless links were dropped on islands and in one-way dead ends.

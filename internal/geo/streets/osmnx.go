@@ -105,12 +105,13 @@ func numbers(texts ...string) (list []float64, ok bool) {
 	return list, true
 }
 
-// lineString reads a line in the form of WKT. It returns nil for any other text.
+// lineString reads a line of one part in the form of WKT. It returns nil for any other text.
 func lineString(text string) (line []sim.Vec) {
 	kind, points, _ := strings.Cut(text, "(")
-	for point := range strings.SplitSeq(strings.TrimSuffix(points, ")"), ",") {
+	isLine := strings.HasPrefix(strings.TrimPrefix(kind, "MULTI"), "LINESTRING") && strings.Contains(points, ",")
+	for point := range strings.SplitSeq(strings.Trim(points, "() "), ",") {
 		at, _ := numbers(strings.Fields(point)...)
-		if len(at) < 2 || !strings.HasPrefix(kind, "LINESTRING") || !strings.Contains(points, ",") {
+		if len(at) < 2 || !isLine {
 			return nil
 		}
 		line = append(line, sim.Vec{X: at[0], Y: at[1]})
@@ -181,7 +182,7 @@ func (b *builder) readOSMnx(text string, places *Places) error {
 		return nil
 	})
 	if err == nil && places != nil {
-		err = cmp.Or(b.place(places, func(link int) int { return lines[link] }),
+		err = cmp.Or(b.place(places, b.firstLine(lines)),
 			b.misplaced(b.positions()...))
 	} else if err == nil && !shaped {
 		err = problemf(0, "specify the node table too", "the edges have no geometry")

@@ -32,8 +32,15 @@ type Options struct {
 	Profile string
 	// Earth is set for a run on the earth, rather than on a plane.
 	Earth bool
-	// Units is for TNTP.
+	// Units is for TNTP, and its capacities for tables too.
 	Units Units
+	// OneWay is "true" or "false" if the user has said whether the rows of a table that state no
+	// direction are one-way.
+	OneWay string
+	// TrustsLengths is set if the user has said that the lengths are right.
+	TrustsLengths bool
+	// IgnoresCapacity is set if the roads will have no traffic.
+	IgnoresCapacity bool
 	// Team builds the network. The result is the same for any team.
 	Team sim.Team
 }
@@ -60,11 +67,7 @@ func (o Options) build(read func(b *builder) error) (*Network, error) {
 		return nil, problemf(0, "expected cars, bicycles or walking",
 			"unknown profile %s", flaw.Quote(o.Profile))
 	}
-	spec := sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 1, Y: 1}}}
-	if o.Earth {
-		spec.Kind, spec.Dims = sim.Earth, 3
-	}
-	space, err := spatial.New(spec)
+	space, err := spaceOf(o.Earth)
 	if err != nil {
 		return nil, problemf(0, "", "%v", err)
 	}
@@ -80,6 +83,15 @@ func (o Options) build(read func(b *builder) error) (*Network, error) {
 		b.whole = &whole
 	}
 	return new(b.Network), nil
+}
+
+// spaceOf returns a space in which to measure.
+func spaceOf(earth bool) (*spatial.Space, error) {
+	spec := sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 1, Y: 1}}}
+	if earth {
+		spec.Kind, spec.Dims = sim.Earth, 3
+	}
+	return spatial.New(spec)
 }
 
 func problemf(line int, help, format string, args ...any) *geodata.Problem {

@@ -7,11 +7,13 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/geo/netdraw"
 	"github.com/simnode/simnode/internal/geo/osm"
+	"github.com/simnode/simnode/internal/reading/evidence"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -20,19 +22,59 @@ const noTime = 1e9
 
 // Row is a row of a table of links. Its tags are those that sim.Define describes.
 type Row struct {
-	From     string  `col:"from" also:"u,source"`
+	From     string  `col:"from" also:"u,source" offers_unread:"yes"`
 	To       string  `col:"to" also:"v,target"`
 	Length   float64 `col:"length" unit:"m" default:"0 m" min:"0 m" max:"1e9 m" zero:"the distance between the nodes, or else the free time at the speed limit"`
-	OneWay   bool    `col:"one_way" default:"false"`
-	Limit    float64 `col:"speed_limit" also:"maxspeed,speed" unit:"m/s" default:"0 m/s" min:"0 m/s" zero:"an open road without a speed limit of its own"`
-	Lanes    float64 `col:"lanes" default:"" above:"0" max:"1e6" usual_max:"12"`
-	Capacity float64 `col:"capacity" unit:"1/h" default:"" above:"0 1/h"`
+	OneWay   string  `col:"one_way" default:""`
+	Limit    float64 `col:"speed_limit" also:"maxspeed,speed,speed_ab,ab_speed" unit:"m/s" default:"0 m/s" min:"0 m/s" zero:"an open road without a speed limit of its own"`
+	Lanes    float64 `col:"lanes" also:"lanes_ab,ab_lanes" default:"" above:"0" max:"1e6" usual_max:"12"`
+	Capacity float64 `col:"capacity" also:"capacity_ab,ab_capacity" unit:"1/h" default:"" above:"0 1/h"`
 	// FreeTime is noTime if it is not given, since 0 is a time.
-	FreeTime float64 `col:"free_time" also:"free_flow_time" unit:"s" default:"1e9 s" min:"0 s" max:"1e9 s"`
+	FreeTime float64 `col:"free_time" also:"free_flow_time,free_time_ab" unit:"s" default:"1e9 s" min:"0 s" max:"1e9 s"`
 	Signal   bool    `col:"signal" default:"false"`
 	Name     string  `col:"name" default:""`
 	B        float64 `col:"b" default:"0.15" min:"0" usual_max:"10" sometimes_used:"yes"`
 	Power    float64 `col:"power" default:"4" min:"0" usual_max:"20" sometimes_used:"yes"`
+
+	// These tell the directions of a table without OneWay.
+
+	Directed  string `col:"directed" default:"" rare:"yes" standard:"yes"`
+	TwoWay    string `col:"two_way" default:"" rare:"yes" standard:"yes"`
+	Direction string `col:"direction" also:"dir,dir_flag" default:"" rare:"yes" standard:"yes"`
+
+	LaneCapacity float64 `col:"lane_capacity" also:"capacity_per_lane" unit:"1/h" default:"" min:"0 1/h" rare:"yes" standard:"yes"`
+
+	// These are for the way back. They are 0 if it has the same values, or does not exist.
+
+	BackLimit    float64 `col:"speed_limit_ba" also:"speed_ba,ba_speed" unit:"m/s" default:"" min:"0 m/s" rare:"yes" standard:"yes"`
+	BackLanes    float64 `col:"lanes_ba" also:"ba_lanes" default:"" min:"0" max:"1e6" rare:"yes" standard:"yes"`
+	BackCapacity float64 `col:"capacity_ba" also:"ba_capacity" unit:"1/h" default:"" min:"0 1/h" rare:"yes" standard:"yes"`
+	BackTime     float64 `col:"free_time_ba" unit:"s" default:"" min:"0 s" max:"1e9 s" rare:"yes" standard:"yes"`
+}
+
+// back returns a row with the values of its way back.
+func (r Row) back() Row {
+	r.Limit = cmp.Or(r.BackLimit, r.Limit)
+	r.Lanes = cmp.Or(r.BackLanes, r.Lanes)
+	r.Capacity = cmp.Or(r.BackCapacity, r.Capacity)
+	r.FreeTime = cmp.Or(r.BackTime, r.FreeTime)
+	return r
+}
+
+// hasLengthOf reports whether two lengths differ by at most 1 %.
+func (r *Row) hasLengthOf(other *Row) bool { return math.Abs(r.Length-other.Length) <= r.Length/100 }
+
+// isLike reports whether two rows give their links the same values.
+func (r *Row) isLike(other *Row) bool {
+	return r.hasLengthOf(other) && r.Limit == other.Limit && r.FreeTime == other.FreeTime &&
+		r.Lanes == other.Lanes && r.Capacity == other.Capacity && r.Signal == other.Signal
+}
+
+// LinkTable is a plain table of links.
+type LinkTable struct {
+	Rows []Row
+	// HasOneWay is set if the table has the column one_way, even without values.
+	HasOneWay bool
 }
 
 // PartOfRow returns a struct with only the named fields of Row, to read a table without checking
@@ -66,6 +108,10 @@ type Places struct {
 	Junctions []Junction
 	// lit holds the names of the junctions with traffic lights.
 	lit map[string]bool
+	// centroids holds the names of the junctions that stand for their zones.
+	centroids map[string]bool
+	// zoneOf holds the name of each junction's zone, or is nil.
+	zoneOf []string
 }
 
 // addJunctions returns a function that gives the index of a junction, and adds it if it is new.
@@ -82,8 +128,15 @@ func (b *builder) addJunctions() func(name string) int32 {
 	}
 }
 
-// place gives the junctions their positions. line returns the line of a link in the file.
-func (b *builder) place(places *Places, line func(link int) int) error {
+// firstLine returns a function that finds the first line with a junction, given that of each link.
+func (b *builder) firstLine(lines []int) func(junction int32) int {
+	return func(j int32) int {
+		return lines[slices.IndexFunc(b.Links, func(l Link) bool { return l.From == j || l.To == j })]
+	}
+}
+
+// place gives the junctions their positions. line returns a line of the file that has a junction.
+func (b *builder) place(places *Places, line func(junction int32) int) error {
 	known := make(map[string]sim.Vec, len(places.Junctions))
 	var repeated []string
 	for _, j := range places.Junctions {
@@ -97,19 +150,14 @@ func (b *builder) place(places *Places, line func(link int) int) error {
 			"in %d of its rows, and the last position is used", flaw.Quote(repeated[0]), len(repeated))
 	}
 	respell := spelling.Matcher(known, spelling.Key)
-	placed := make([]bool, len(b.Junctions))
-	for i := range b.Links {
-		for _, end := range []int32{b.Links[i].From, b.Links[i].To} {
-			if placed[end] {
-				continue
-			}
-			j := &b.Junctions[end]
-			j.At, placed[end] = known[respell(j.Name)]
-			if !placed[end] {
-				return problemf(line(i), "add it there, or correct the name",
-					"the node file has no junction %s", flaw.Quote(j.Name))
-			}
+	for i := range b.Junctions {
+		j := &b.Junctions[i]
+		at, isPlaced := known[respell(j.Name)]
+		if !isPlaced {
+			return problemf(line(int32(i)), "add it there, or correct the name",
+				"the node file has no junction %s", flaw.Quote(j.Name))
 		}
+		j.At = at
 	}
 	return nil
 }
@@ -192,47 +240,41 @@ func (b *builder) eachLink(visit func(i int, l *Link)) {
 // lanesFor returns the lanes that a capacity in vehicles a second needs.
 func lanesFor(capacity float64) float64 { return min(max(math.Round(capacity/laneCapacity), 1), 1e6) }
 
-// twins reports, for each row, whether a two-way row has the same ends in reverse, and the same
-// length to within 1%.
-func (b *builder) twins(rows []Row, ends [][2]int32) []bool {
-	const mostParallel = 16
-	leaving := group(len(b.Junctions), len(rows), func(row int) int32 { return ends[row][0] })
-	compareEnd := func(row, end int32) int { return cmp.Compare(ends[row][1], end) }
-	for j, list := range leaving {
-		leaving[j] = slices.DeleteFunc(list, func(row int32) bool { return rows[row].OneWay })
-		slices.SortStableFunc(leaving[j], func(x, y int32) int { return compareEnd(x, ends[y][1]) })
+// rowSide is one direction of a row: along the row (0), or back (1).
+type rowSide struct{ row, side int32 }
+
+// in returns the values of the direction.
+func (s rowSide) in(rows []Row) Row {
+	if s.side == 1 {
+		return rows[s.row].back()
 	}
-	twinned := make([]bool, len(rows))
-	for i := range rows {
-		from, back := ends[i][0], leaving[ends[i][1]]
-		first, _ := slices.BinarySearchFunc(back, from, compareEnd)
-		back = back[first:min(first+mostParallel, len(back))]
-		twinned[i] = slices.ContainsFunc(back, func(row int32) bool {
-			return ends[row][1] == from && math.Abs(rows[row].Length-rows[i].Length) <= rows[row].Length/100
-		})
-	}
-	return twinned
+	return rows[s.row]
 }
 
-// addRows adds the junctions and links of a table, and returns the row of each link.
-func (b *builder) addRows(rows []Row) (rowOf []int) {
+// addRows adds the junctions and links of a table, and returns where each link comes from.
+func (b *builder) addRows(t LinkTable) (sources []rowSide) {
+	rows := t.Rows
 	junction := b.addJunctions()
 	ends := make([][2]int32, len(rows))
 	for i := range rows {
 		ends[i] = [2]int32{junction(rows[i].From), junction(rows[i].To)}
 	}
-	twinned := b.twins(rows, ends)
-	rowOf = make([]int, 0, 2*len(rows))
-	for i := range rows {
-		rowOf = append(rowOf, i)
-		if !rows[i].OneWay && !twinned[i] {
-			rowOf = append(rowOf, i)
+	sources = make([]rowSide, 0, 2*len(rows))
+	for i, w := range b.waysOfRows(t, newPairing(len(b.Junctions), ends)) {
+		for side, leads := range w {
+			if leads {
+				sources = append(sources, rowSide{int32(i), int32(side)})
+			}
 		}
 	}
-	b.Links = make([]Link, len(rowOf))
+	factor := cmp.Or(b.Units.CapacityFactor, 1)
+	b.Links = make([]Link, len(sources))
 	b.eachLink(func(i int, l *Link) {
-		r := &rows[rowOf[i]]
+		s := sources[i]
+		r := s.in(rows)
 		*l = Link{
+			From:     ends[s.row][s.side],
+			To:       ends[s.row][1-s.side],
 			Name:     r.Name,
 			Length:   r.Length,
 			FreeTime: r.FreeTime,
@@ -240,29 +282,68 @@ func (b *builder) addRows(rows []Row) (rowOf []int) {
 			B:        r.B,
 			Power:    r.Power,
 		}
-		l.From, l.To = ends[rowOf[i]][0], ends[rowOf[i]][1]
-		if i > 0 && rowOf[i-1] == rowOf[i] {
-			l.From, l.To = l.To, l.From
+		lanes := cmp.Or(r.Lanes, 1)
+		capacity := cmp.Or(r.Capacity, r.LaneCapacity*lanes) * factor
+		if b.Units.CapacityPer == "lane" && r.Capacity > 0 {
+			capacity *= lanes
 		}
-		l.Lanes = max(cmp.Or(r.Lanes, lanesFor(r.Capacity/hour)), 1)
-		l.Capacity = cmp.Or(r.Capacity/hour, l.Lanes*laneCapacity)
+		l.Lanes = max(cmp.Or(r.Lanes, lanesFor(capacity/hour)), 1)
+		l.Capacity = cmp.Or(capacity/hour, l.Lanes*laneCapacity)
 	})
-	return rowOf
+	return sources
+}
+
+// reviewRows tests the capacities, and reports the features of the rows.
+func (b *builder) reviewRows(rows []Row) {
+	var capacities evidence.Capacities
+	hasMore := b.Units.CapacityPer == "lane" || b.Units.CapacityFactor != 0
+	for i := range rows {
+		r := &rows[i]
+		capacities.Add(r.Capacity, r.Lanes)
+		hasMore = hasMore || max(r.LaneCapacity, r.BackLimit, r.BackLanes, r.BackCapacity, r.BackTime) > 0
+	}
+	if hasMore {
+		b.use(feature.LinkColumns)
+	}
+	if capacities.SeemPerLane() {
+		b.askIfPerLane()
+	}
+}
+
+// placeRows gives the links of a table their positions, and tests their lengths against those.
+func (b *builder) placeRows(rows []Row, sources []rowSide, places *Places) error {
+	firstRow := func(j int32) int {
+		name := b.Junctions[j].Name
+		return 1 + slices.IndexFunc(rows, func(r Row) bool { return r.From == name || r.To == name })
+	}
+	if err := cmp.Or(b.place(places, firstRow), b.misplaced(b.positions()...)); err != nil {
+		return err
+	}
+	b.straighten()
+	spans := make(evidence.Spans, len(rows))
+	b.eachLink(func(i int, l *Link) {
+		drawn := b.length(l.Shape...)
+		if i == 0 || sources[i].row != sources[i-1].row {
+			spans[sources[i].row] = evidence.Span{Stated: l.Length, Drawn: drawn}
+		}
+		l.measured = l.Length == 0 && drawn > 0
+		l.Length = cmp.Or(l.Length, drawn)
+	})
+	b.checkLengths(spans)
+	return nil
 }
 
 // FromRows builds a network from a table. places may be nil. The Line of an error is a row number,
-// counted from 1. A street that is listed once per direction gets one link per direction.
-func (o Options) FromRows(rows []Row, places *Places) (*Network, error) {
+// counted from 1.
+func (o Options) FromRows(t LinkTable, places *Places) (*Network, error) {
+	rows := t.Rows
 	return o.build(func(b *builder) error {
-		rowOf := b.addRows(rows)
+		sources := b.addRows(t)
+		b.reviewRows(rows)
 		if places != nil {
-			if err := b.place(places, func(link int) int { return rowOf[link] + 1 }); err != nil {
+			if err := b.placeRows(rows, sources, places); err != nil {
 				return err
 			}
-			if err := b.misplaced(b.positions()...); err != nil {
-				return err
-			}
-			b.straighten()
 		}
 		for i := 0; places == nil && i < len(rows); i++ {
 			if r := &rows[i]; r.FreeTime == noTime && r.Length == 0 {
@@ -271,27 +352,19 @@ func (o Options) FromRows(rows []Row, places *Places) (*Network, error) {
 					flaw.Quote(r.From), flaw.Quote(r.To))
 			}
 		}
-		tooShort := make([]bool, len(b.Links))
 		b.eachLink(func(i int, l *Link) {
-			speed := cmp.Or(rows[rowOf[i]].Limit, usualSpeed)
-			drawn := b.length(l.Shape...)
-			l.measured = l.Length == 0 && drawn > 0
-			l.noSpeed = l.FreeTime == noTime && rows[rowOf[i]].Limit == 0
-			l.Length = cmp.Or(l.Length, drawn)
+			limit := sources[i].in(rows).Limit
+			speed := cmp.Or(limit, usualSpeed)
+			l.noSpeed = l.FreeTime == noTime && limit == 0
 			if l.FreeTime == noTime {
 				l.FreeTime = l.Length / max(speed, 1e-3)
 			} else {
 				l.Length = cmp.Or(l.Length, l.FreeTime*min(speed, noTime))
 			}
-			tooShort[i] = l.Length > 0 && drawn > 100*l.Length
 		})
 		if places == nil && len(rows) > 0 {
 			b.arrange()
 			b.straighten()
-		}
-		if slices.Contains(tooShort, true) {
-			b.warnf("are the lengths in degrees or kilometres? convert or omit them",
-				"the ends of a road are over 100 times as far apart as its length in metres")
 		}
 		return b.finish(false)
 	})

@@ -164,12 +164,15 @@ func (b *builder) readTNTP(text string, places *Places) error {
 	if len(b.Links) == 0 {
 		return b.finish(false)
 	}
-	b.convertTimesAndLengths(tntpHead(text))
-	b.convertCapacities(tntpHead(text), columns.lanes > 0)
+	if places != nil {
+		if err := b.place(places, b.firstLine(lines)); err != nil {
+			return err
+		}
+	}
+	b.convertTimesAndLengths(head, places != nil)
+	b.convertCapacities(head, columns.lanes > 0)
 	if places == nil {
 		b.arrange()
-	} else if err := b.place(places, func(link int) int { return lines[link] }); err != nil {
-		return err
 	} else if !b.fits() {
 		b.rescale()
 		b.notef("the coordinates of the nodes do not fit the space or the lengths, " +

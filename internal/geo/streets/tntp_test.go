@@ -57,6 +57,7 @@ func TestTNTPUnitsComeFromSettingsOrHeadingsOrGetAWarning(t *testing.T) {
 			"2 lanes 3600/h", nil},
 	} {
 		got, n := readLink(t, Options{Units: c.units}, c.headings, c.cells)
+		n.Warnings = append(n.Warnings, Refusals(n)...)
 		warned := len(n.Warnings) == len(c.warnings)
 		for i := 0; warned && i < len(c.warnings); i++ {
 			warned = strings.Contains(n.Warnings[i].Text, c.warnings[i])

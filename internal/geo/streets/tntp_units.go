@@ -7,12 +7,15 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/formats/flaw"
+	"github.com/simnode/simnode/internal/reading/evidence"
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/sim"
 )
 
-// Units gives the meaning of the numbers in a TNTP network. A field that is set overrides the
-// file's headings.
+// Units gives the meaning of the numbers in a TNTP network, and of the capacities in a table. A
+// field that is set overrides the file's headings.
 type Units struct {
 	// Seconds is the unit of free-flow times.
 	Seconds float64
@@ -87,9 +90,12 @@ func lengthUnitFor(speed float64, units []float64) float64 {
 }
 
 // convertTimesAndLengths converts to seconds and metres, and warns of the units that it guesses.
-func (b *builder) convertTimesAndLengths(head string) {
+func (b *builder) convertTimesAndLengths(head string, isPlaced bool) {
 	seconds := cmp.Or(b.Units.Seconds, unitIn(head, timeHeading, quantity.Duration))
 	metres := cmp.Or(b.Units.Metres, unitIn(head, lengthHeading, "length"))
+	if isPlaced {
+		metres = b.testLengthUnit(metres, seconds)
+	}
 	candidates := []float64{kilometre, 1}
 	if metres > 0 {
 		candidates = []float64{metres}
@@ -116,6 +122,36 @@ func (b *builder) convertTimesAndLengths(head string) {
 		b.notef("times are read in units of %g s and lengths in units of %g m, "+
 			"so the median link speed is %.0f km/h", seconds, metres, speed/kmh)
 	}
+}
+
+// testLengthUnit compares the lengths with the distances between the nodes. It returns the stated
+// unit, or else the one that fits, or 0. seconds is the unit of times, or 0.
+func (b *builder) testLengthUnit(stated, seconds float64) (metres float64) {
+	lengths := make([]float64, len(b.Links))
+	lines := make([][]sim.Vec, len(b.Links))
+	for i, l := range b.Links {
+		lengths[i] = l.Length
+		lines[i] = []sim.Vec{b.Junctions[l.From].At, b.Junctions[l.To].At}
+	}
+	s := surveyOf(lengths, lines, stated)
+	if stated > 0 && s.areDegrees { // Other coordinates often have a scale of their own.
+		for i := range lengths {
+			lengths[i] *= stated
+		}
+		earth, _ := spaceOf(true)
+		b.checkLengths(spansOf(lengths, lines, (&builder{space: earth}).length))
+	}
+	if stated > 0 || s.lengths.Size == 0 {
+		return stated
+	}
+	speed, _ := b.medians()
+	isCarSpeed := func(seconds float64) bool { return lengthUnitFor(speed/seconds, []float64{s.lengths.Size}) > 0 }
+	if !isCarSpeed(cmp.Or(seconds, minute)) && !isCarSpeed(cmp.Or(seconds, hour)) {
+		return 0
+	}
+	b.use(feature.FittedLengths)
+	b.notef("the lengths are read in %s, which alone fits the coordinates", s.lengths.Name)
+	return s.lengths.Size
 }
 
 // guessTimeUnit returns minutes, which most networks have. It returns hours if only hours give the
@@ -170,14 +206,17 @@ func (b *builder) convertCapacities(head string, hasLanes bool) {
 	}
 }
 
-// checkCapacityUnit warns if a heading names a unit other than vehicles an hour. The share of a
+// checkCapacityUnit refuses a heading that names a unit other than vehicles an hour. The share of a
 // day's capacity that an hour has is for the user to choose.
 func (b *builder) checkCapacityUnit(head string) {
 	if m := capacityHeading.FindStringSubmatch(head); m != nil {
 		unit := perLane.ReplaceAllString(m[1], "")
-		if unit != "" && unit != "total" && sizeOf(unit, "frequency") != 1.0/hour {
-			b.warnf("in the roads service, set capacity_factor to a conversion factor, or to 1",
-				"the capacities have the unit %s, but are read as vehicles per hour", flaw.Quote(m[1]))
+		if unit != "" && unit != "total" && sizeOf(unit, "frequency") != 1.0/hour && !b.IgnoresCapacity {
+			b.ask(Question{
+				Text:   fmt.Sprintf("the capacities have the unit %s, but are read as vehicles per hour", flaw.Quote(m[1])),
+				Help:   "in the roads service, set capacity_factor to a conversion factor, or to 1",
+				inFile: "convert them to vehicles per hour, and correct the heading",
+			})
 		}
 	}
 }
@@ -190,7 +229,14 @@ func (b *builder) isPerLane(head string, hasLanes bool) bool {
 	} else if per == "" && ofLink.MatchString(head) {
 		per = "link"
 	}
+	var capacities evidence.Capacities
+	for _, l := range b.Links {
+		capacities.Add(l.Capacity, l.Lanes)
+	}
 	switch {
+	case b.IgnoresCapacity:
+	case per == "" && capacities.SeemPerLane():
+		b.askIfPerLane()
 	case per == "lane" && !hasLanes:
 		b.warnf("add a column with the heading lanes, or in the roads service, set capacity_per: link",
 			"the capacities are per lane, but there is no lanes column, so each link is assumed to have one lane")

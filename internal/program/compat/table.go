@@ -69,6 +69,8 @@ func since14() []correction {
 		// A Go model cannot report what the roads of its map have.
 		row(v15, "classes and directions in files of lines", "road properties by their values", "map as a parameter"),
 		row(v15, "ends of lines that almost touch", "ends of lines across a gap", "map as a parameter"),
+		row(v15, "directions and capacities in tables of links", "further columns of links"),
+		row(v15, "the unit of lengths in TNTP", "unit of length from the nodes"),
 		row(v15, "ferries", "ferry", "map as a parameter"),
 		row(v15, "the heights of voids in terrain", "voids of terrain"),
 		row(v15, "the projections of maps, and positions in their coordinates", "converted projection"),

@@ -12,6 +12,7 @@
 //   - grids.go: the lengths of power lines, and the steps of hourly profiles
 //   - labels.go: the extra numbers of any table that are no amounts
 //   - orbits.go: the model behind the elements of satellites, and their dates of decay
+//   - links.go: the directions, units and capacities in tables of links
 //   - maps.go: the coordinates of maps and positions, and the sea beside a terrain
 //   - roads.go: the properties of roads that are drawn as lines
 //   - tracks.go: the times, ground and positions of recordings; tracks_pace.go: their gaps and

@@ -129,6 +129,7 @@ func (r *demandReader) read() *roads.Demand {
 	}
 	switch {
 	case r.Matrix.Exists():
+		r.useZonesOfNodes()
 		r.readMatrix()
 	case isTable:
 		warnOfUnused(r.slot, "each trip has its own departure time", "profile")
@@ -226,7 +227,7 @@ func (r *demandReader) named(name string, at func() scenario.Node) terminus {
 	case end != nil:
 		return *end
 	case r.failed:
-	case r.Zones.Exists():
+	case r.zoneOf != nil:
 		r.fail(at(), spelling.Help(name, "zones", slices.Sorted(maps.Keys(r.ends))),
 			"there is no zone called %q", name)
 	default:
