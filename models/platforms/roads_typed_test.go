@@ -25,6 +25,9 @@ func TestTypedCountsFitLikeCleanOnes(t *testing.T) {
 		{"", "heading,start,end,count (veh)|E,7 AM,8\u00a0AM,600|westbound,7am,8am,120", ""},
 		{"", "Direction,Time,Count (veh/h)|EB,07:00–07:30,600|both,7:30-8 am,720", ""},
 		{"", "from,to,count_vph|07:00,07:05,720", ""},
+		{"", "time,count|0700_0730,360|0730_0800,360", ""},
+		{"", "hour,count|1,5|8,720|24,5", "2 of 3 counts"},
+		{"", "period,count|AM peak,720", "is unclear"},
 		{"", "time,count|07:05,60|07:10,60", ""},
 		{"", "time,count|07:00-07:14,180|07:15-07:29,180", ""},
 		{"", "time,count (veh/5 min)|2026-03-03 07:05,60", ""},
@@ -57,6 +60,8 @@ func TestTypedCountsFitLikeCleanOnes(t *testing.T) {
 	}
 	tuesday(t, "counts: c.csv", "name,direction,count\nHigh Street,inbound,5").Refused("is not understood")
 	tuesday(t, "counts: c.csv", "name,start,end,count\nHigh Street,01:00,02:00,720").Refused("times: clock", "times: clock")
+	tuesday(t, "counts: c.csv", "name,period,count\nHigh Street,AM,5\nHigh Street,PM,5").Refused(`"AM" is unclear`)
+	tuesday(t, "counts: c.csv", "name,time,count\nHigh Street,07:00,5\nHigh Street,16:00,5").Refused("has no end")
 	tuesday(t, "counts: c.csv", "name,count (km)\nHigh Street,5").Refused(`unknown unit "km"`)
 }
 
@@ -65,9 +70,7 @@ func TestCountsByDirectionNeedCoordinates(t *testing.T) {
 		"services: {city: {is: roads, file: l.csv, matrix: od.csv, counts: c.csv}}\n",
 		"l.csv", "from,to,name,length (m)\na,b,High Street,100\n",
 		"od.csv", "from,to,trips\na,b,60\n", "c.csv", "name,direction,count\nHigh Street,E,60\n")
-	if got := fmt.Sprint(study.Load().Warnings); !strings.Contains(got, "no coordinates") {
-		t.Errorf("the warnings are %s, want one about coordinates", got)
-	}
+	study.Refused("no coordinates")
 }
 
 func TestChangesAndFlowsTakeTimesOfDay(t *testing.T) {

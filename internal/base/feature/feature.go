@@ -125,6 +125,11 @@ const (
 	JoinedEnds = "ends of lines across a gap"
 	// Ferry is a network with a ferry or a shuttle train.
 	Ferry = "ferry"
+	// MatrixLayout is a matrix that has periods, destinations in its rows, or a mapping that leaves
+	// out, weighs or adds up its trips.
+	MatrixLayout = "periods or directions of a matrix"
+	// CountPeriods is a table of counts with hours from 1 to 24, or with periods such as 0700_0800.
+	CountPeriods = "numbered hours of counts"
 )
 
 // The features of the models grid and queue.

@@ -74,6 +74,8 @@ func since14() []correction {
 		row(v15, "ferries", "ferry", "map as a parameter"),
 		row(v15, "the heights of voids in terrain", "voids of terrain"),
 		row(v15, "the projections of maps, and positions in their coordinates", "converted projection"),
+		row(v15, "the periods and directions of matrices", "periods or directions of a matrix"),
+		row(v15, "the numbered hours of counts", "numbered hours of counts"),
 		row(v15, agedWaits, "random wait + fork"),
 		row(v15, "the launches, decays and later elements of satellites", "history of a satellite"),
 		row(v15, "the metres of pyopensky", "export that its speeds identify"),

@@ -11,6 +11,8 @@
 //
 //   - grids.go: the lengths of power lines, and the steps of hourly profiles
 //   - labels.go: the extra numbers of any table that are no amounts
+//   - matrices.go: the sides, totals, headings and sorts of rows of matrices of trips
+//   - periods.go: the headings, numbering and lengths of the periods of matrices and counts
 //   - orbits.go: the model behind the elements of satellites, and their dates of decay
 //   - links.go: the directions, units and capacities in tables of links
 //   - maps.go: the coordinates of maps and positions, and the sea beside a terrain

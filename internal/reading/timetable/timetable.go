@@ -50,10 +50,15 @@ var (
 	plainClock = regexp.MustCompile(`^(\d\d?)(?:\.?(\d\d))?$`)
 	// vagueClock matches a time that may be on a clock of 12 hours or of 24.
 	vagueClock = regexp.MustCompile(`^([1-9]|1[0-2])([:.]\d\d)*$`)
-	daysComma  = regexp.MustCompile(`(?:[ ,;/&+]|\band\b)+`)
+	// joinedClocks matches a range as DTALite writes it: 0700_0800.
+	joinedClocks = regexp.MustCompile(`^\d{4}_\d{4}$`)
+	daysComma    = regexp.MustCompile(`(?:[ ,;/&+]|\band\b)+`)
 )
 
 func normalize(text string) string {
+	if joinedClocks.MatchString(text) {
+		return strings.Replace(text, "_", "-", 1)
+	}
 	words := strings.FieldsFunc(strings.ToLower(text), textfile.IsSpace)
 	return dash.ReplaceAllString(strings.Join(words, " "), "-")
 }

@@ -45,7 +45,7 @@ const rowNumbersPrefix = "__index_level_"
 // metadata tells. A frame then has the cells that its to_csv writes.
 func (f *file) describe() {
 	frame, ofArrow := f.readMetadata()
-	f.ofPandas = frame.meanings()
+	f.ofPandas, f.index = frame.meanings(), frame.onlyIndex()
 	zones := map[string]*time.Location{}
 	var labels, others []Column
 	for _, c := range f.columns {

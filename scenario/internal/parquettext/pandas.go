@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"math/big"
+	"slices"
 	"strings"
 	"time"
 )
@@ -77,6 +78,28 @@ func (f *frame) namedRange() (r indexRange, found bool) {
 		return r, false
 	}
 	return r, r.Kind == "range" && r.Name != "" && r.Step != 0
+}
+
+// onlyIndex returns the name of the frame's index, or "" unless it has exactly one.
+func (f *frame) onlyIndex() (name string) {
+	if r, found := f.namedRange(); found {
+		return r.Name
+	}
+	if len(f.Indexes) != 1 || json.Unmarshal(f.Indexes[0], &name) != nil {
+		return ""
+	}
+	return name
+}
+
+// PutIndexFirst gives the index of a frame the place that it has in to_csv. pandas stores it last.
+func (t *Table) PutIndexFirst() {
+	if t.only == nil {
+		return
+	}
+	if i := slices.IndexFunc(t.Columns, func(c Column) bool { return c.Name == t.only.index }); i > 0 {
+		t.Columns = slices.Concat(t.Columns[i:i+1], t.Columns[:i], t.Columns[i+1:])
+		t.only.columns = t.Columns
+	}
 }
 
 // hasLength reports whether the range has that many numbers.

@@ -140,7 +140,9 @@ type file struct {
 
 	// The rest is set by describe.
 	ofPandas map[string]meaning
-	doubts   []Doubt
+	// index names the only index of a frame, or is empty.
+	index  string
+	doubts []Doubt
 }
 
 // Open reads and checks the metadata. limit is the number of bytes that the text may have.

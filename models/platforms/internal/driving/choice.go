@@ -119,7 +119,7 @@ func (c *linkChooser) choose(choice *linkChoice, place choicePlace) []int32 {
 	}
 	if place.has("heading") && c.net.IsArranged && !c.hasWarnedOfHeading {
 		c.hasWarnedOfHeading = true
-		place.at("heading").Warn(warning.DoubtfulGeography,
+		place.at("heading").Warn(warning.Refused,
 			"add a file of nodes, or select the link by its key",
 			"the roads have no coordinates, so a direction selects arbitrary links")
 	}

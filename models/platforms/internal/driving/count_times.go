@@ -2,10 +2,14 @@ package driving
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/feature"
 	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/reading/evidence"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/internal/reading/timetable"
 	"github.com/simnode/simnode/models/platforms/internal/roads"
@@ -20,9 +24,19 @@ const leastSimulated = 0.75
 func (s *survey) periods(rows []countRow) []roads.Window {
 	windows := make([]roads.Window, len(rows))
 	var starts []sim.Time
+	var times evidence.Column
+	for i := range rows {
+		times.Add(rows[i].Time)
+	}
+	s.readNumberedHours(rows, times.Values())
+	// A count whose time cannot be used covers all trips. That can be right only for one time.
+	wholeCode := warning.DoubtfulCounts
+	if len(times.Values()) > 1 {
+		wholeCode = warning.Refused
+	}
 	for i := range rows {
 		s.warnOfHalfPeriod(i, &rows[i])
-		windows[i] = s.periodOf(i, &rows[i])
+		windows[i] = s.periodOf(i, &rows[i], wholeCode)
 		if !windows[i].IsWhole() {
 			starts = append(starts, windows[i].From)
 		}
@@ -41,7 +55,7 @@ func (s *survey) periods(rows []countRow) []roads.Window {
 					"the counts have no end, and are taken to last %v each", step)
 			}
 		case hasNoEnd && rows[i].Time != "":
-			s.warnOnce(i, "write a range such as 07:00-07:15",
+			s.reportOnce(wholeCode, i, "write a range such as 07:00-07:15",
 				"the time %q has no end, so such counts cover all trips", rows[i].Time)
 			*w = roads.Window{Until: sim.Never}
 		case *w == roads.Window{}:
@@ -54,6 +68,23 @@ func (s *survey) periods(rows []countRow) []roads.Window {
 		}
 	}
 	return s.onTheirDays(rows, windows)
+}
+
+// readNumberedHours moves hours that are counted from 1 to 24, given the different times.
+func (s *survey) readNumberedHours(rows []countRow, times []string) {
+	first, isClear := evidence.FirstHour(times)
+	if !isClear {
+		s.reportOnce(warning.Refused, 0, "write ranges such as 07:00-08:00",
+			"the hours include 24 but not 0, so 7 may start or end at 07:00")
+	}
+	if first == 1 || slices.ContainsFunc(times, func(text string) bool { return strings.Contains(text, "_") }) {
+		s.slot.Builder().Uses(feature.CountPeriods)
+	}
+	for i := 0; i < len(rows) && first == 1; i++ {
+		if hour, err := strconv.ParseFloat(rows[i].Time, 64); err == nil {
+			rows[i].Time = fmt.Sprintf("%02g:00-%02g:00", hour-1, hour)
+		}
+	}
 }
 
 // warnOfHalfPeriod names a count that lacks its start or its end, while other counts have it.
@@ -79,7 +110,7 @@ func (s *survey) stepOf(starts []sim.Time) sim.Duration {
 
 // periodOf returns the window of a row, which is empty if the row has only a start. It moves a day
 // that is written before the time to r.Day.
-func (s *survey) periodOf(i int, r *countRow) roads.Window {
+func (s *survey) periodOf(i int, r *countRow, wholeCode string) roads.Window {
 	w := roads.Window{From: sim.Time(r.Start), Until: sim.Time(r.End)}
 	switch {
 	case s.table.Has("start") && !s.table.Has("end"):
@@ -100,7 +131,8 @@ func (s *survey) periodOf(i int, r *countRow) roads.Window {
 	}
 	e, problem := timetable.Parse(text)
 	if problem != nil || !e.HasTime {
-		s.warnOnce(i, "write a range of times of day, such as 07:00-08:00",
+		s.reportOnce(wholeCode, i,
+			"write a range of times of day, such as 07:00-08:00, or give it one under values in the table's mapping",
 			"the time %q is unclear, so such counts cover all trips", r.Time)
 		return roads.Window{Until: sim.Never}
 	}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/base/warning"
-	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/models/platforms/internal/roads"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
@@ -18,13 +17,13 @@ import (
 
 type demandSettings struct {
 	Trips    scenario.Node `optional:"yes" doc:"a number of trips between random junctions; or a table with the columns depart, from and to (or their coordinates), and optionally id"`
-	Matrix   scenario.Node `optional:"yes" doc:"the trips between zones or junctions: a table with the columns from, to and trips, a square table, or a TNTP file"`
+	Matrix   scenario.Node `optional:"yes" doc:"the trips between zones or junctions: a table with the columns from, to and trips, and optionally hour, period, or start and end; a square table; or a TNTP file"`
 	Zones    scenario.Node `optional:"yes" doc:"a file of named polygons, or a table with name, position and radius"`
 	ZoneName string        `param:"zone_name" optional:"yes" doc:"the property that contains the polygons' names, if it is not name, title or id"`
-	Profile  scenario.Node `optional:"yes" doc:"the weight of each hour from the start, for trips without a departure time; by default all depart in the first hour"`
+	Profile  scenario.Node `optional:"yes" doc:"the weight of each hour from the start, for trips without a departure time or a period; by default all depart in the first hour"`
 	Scale    float64       `default:"1" min:"0" doc:"a factor applied to all trip counts"`
 	Sample   float64       `default:"1" min:"0.001" max:"1" doc:"the share of the trips to simulate; the capacity and room of links shrink with it, and flows are scaled back up"`
-	Times    string        `optional:"yes" enum:"elapsed,clock" doc:"elapsed if 07:00 in trips, changes, flows and counts means seven hours after the start, or clock if it is a time of day even where that is earlier than the start"`
+	Times    string        `optional:"yes" enum:"elapsed,clock" doc:"elapsed if 07:00 in trips, matrices, changes, flows and counts means seven hours after the start, or clock if it is a time of day even where that is earlier than the start"`
 	Stream   string        `optional:"yes" doc:"the name of the random stream from which the trips are drawn; defaults to the service's name"`
 }
 
@@ -113,7 +112,7 @@ func (r *demandReader) onEarth() bool { return r.slot.World().Space().Spec().Kin
 func (r *demandReader) read() *roads.Demand {
 	r.readProfile()
 	r.readZones()
-	r.respell = spelling.Matcher(r.ends, spelling.Key)
+	r.respell = r.matcher(spelling.Key)
 	isTable := r.Trips.Exists() && namesTable(r.Trips)
 	switch {
 	case isTable:
@@ -125,7 +124,7 @@ func (r *demandReader) read() *roads.Demand {
 				"the number of trips must be known before the run, and must not be negative")
 		}
 		anywhere := terminusAt(junctionsWhere(r.places.isUsual, r.all))
-		r.add(r.Trips, anywhere, anywhere, count)
+		r.add(r.Trips, anywhere, anywhere, count, byProfile())
 	}
 	switch {
 	case r.Matrix.Exists():
@@ -161,6 +160,17 @@ func (r *demandReader) read() *roads.Demand {
 	return &r.demand
 }
 
+// matcher returns a function that spells a name as ends has it. pandas writes zone 19 as 19.0.
+func (r *demandReader) matcher(key func(string) string) func(name string) string {
+	match := spelling.Matcher(r.ends, key)
+	return func(name string) string {
+		if whole, ok := strings.CutSuffix(name, ".0"); ok && r.ends[name] == nil && r.ends[whole] != nil {
+			return whole
+		}
+		return match(name)
+	}
+}
+
 // namesTable reports whether a node is a file name, rather than a number or an expression.
 func namesTable(node scenario.Node) bool {
 	extension := strings.TrimPrefix(path.Ext(node.Text()), ".")
@@ -168,10 +178,10 @@ func namesTable(node scenario.Node) bool {
 		!strings.ContainsAny(extension, "0123456789 )")
 }
 
-// add adds trips that follow the profile.
-func (r *demandReader) add(at scenario.Node, from, to terminus, trips float64) {
+// add adds trips that are spread over a period.
+func (r *demandReader) add(at scenario.Node, from, to terminus, trips float64, period roads.Window) {
 	if !r.failed {
-		r.label(at, from, to, r.demand.Add(from.origins, to.destinations, trips, roads.ByProfile))
+		r.label(at, from, to, r.demand.AddDuring(from.origins, to.destinations, trips, period))
 	}
 }
 
@@ -239,7 +249,7 @@ func (r *demandReader) named(name string, at func() scenario.Node) terminus {
 }
 
 type planeTrip struct {
-	ID     string       `col:"id" default:""`
+	ID     string       `col:"id" default:"" offers_unread:"yes"`
 	Depart sim.Duration `col:"depart" also:"departure,departure_time,start,time" time:"point" min:"0 s" max:"100 d"`
 	From   string       `col:"from" also:"origin" default:""`
 	To     string       `col:"to" also:"destination" default:""`
@@ -250,7 +260,7 @@ type planeTrip struct {
 }
 
 type earthTrip struct {
-	ID     string       `col:"id" default:""`
+	ID     string       `col:"id" default:"" offers_unread:"yes"`
 	Depart sim.Duration `col:"depart" also:"departure,departure_time,start,time" time:"point" min:"0 s" max:"100 d"`
 	From   string       `col:"from" also:"origin" default:""`
 	To     string       `col:"to" also:"destination" default:""`
@@ -262,6 +272,7 @@ type earthTrip struct {
 
 func (r *demandReader) readTrips() {
 	table, rows := readEither(r, r.Trips, func(t earthTrip) planeTrip { return planeTrip(t) })
+	refuseTripCounts(table)
 	table.Release()
 	x, y := "x", "y"
 	if r.onEarth() {
@@ -350,35 +361,4 @@ func (r *demandReader) endAt(position sim.Vec, junction int32) terminus {
 		end.zone = r.zoneOf[junction]
 	}
 	return end
-}
-
-type matrixRow struct {
-	From  string  `col:"from" also:"origin,o"`
-	To    string  `col:"to" also:"destination,d"`
-	Trips float64 `col:"trips" also:"demand,flow,count,volume" min:"0"`
-}
-
-func (r *demandReader) readMatrix() {
-	read := streets.ReadSquareDemand
-	if holdsStreets(r.Matrix) {
-		read = streets.ReadTNTPDemand
-	}
-	flows, ok := scenario.ReadGeographic(r.Matrix, read)
-	r.failed = r.failed || !ok
-	if flows != nil || !ok || holdsStreets(r.Matrix) {
-		at := func() scenario.Node { return r.Matrix }
-		heading := spelling.Matcher(r.ends, spelling.CaselessKey)
-		for _, f := range flows {
-			if f.Trips > 0 {
-				r.add(r.Matrix, r.named(f.From, at), r.named(heading(f.To), at), f.Trips)
-			}
-		}
-		return
-	}
-	table, rows := readTable[matrixRow](r.Matrix)
-	for i, row := range rows {
-		from := r.named(row.From, func() scenario.Node { return table.Cell(i, "from", row.From) })
-		to := r.named(row.To, func() scenario.Node { return table.Cell(i, "to", row.To) })
-		r.add(r.Matrix, from, to, row.Trips)
-	}
 }

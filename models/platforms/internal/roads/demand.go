@@ -1,6 +1,8 @@
 package roads
 
 import (
+	"cmp"
+	"maps"
 	"math"
 	"slices"
 
@@ -34,7 +36,9 @@ type Demand struct {
 	Numbered int32
 	// followsProfile is set once trips have been spread over the profile.
 	followsProfile bool
-	rounding       rounding
+	// periods holds those over which trips have been spread.
+	periods  map[Window]bool
+	rounding rounding
 	// fractions holds the fractional trips lost to rounding, for pairs of junctions.
 	fractions []fraction
 }
@@ -50,12 +54,20 @@ const ByProfile sim.Time = -1
 // Add adds trips between two zones, each an ascending list of junctions. It reports false, and adds
 // none, if there would be more than MaxTrips.
 func (d *Demand) Add(from, to []int32, trips float64, depart sim.Time) bool {
+	return d.AddDuring(from, to, trips, Window{depart, depart})
+}
+
+// AddDuring is Add for trips that are spread evenly over a period, unless it begins at ByProfile.
+func (d *Demand) AddDuring(from, to []int32, trips float64, period Window) bool {
 	if isCircular(from, to) {
 		d.Circular += fp.Unfused(trips * d.Scale)
 		return true
 	}
+	if trips*d.Scale > 0 {
+		d.noteBusy(period)
+	}
 	first := len(d.Trips)
-	ok := d.draw(from, to, trips, depart)
+	ok := d.draw(from, to, trips, period)
 	for i := first; i < len(d.Trips); i++ {
 		d.Numbered++
 		d.Trips[i].Number = d.Numbered
@@ -63,12 +75,25 @@ func (d *Demand) Add(from, to []int32, trips float64, depart sim.Time) bool {
 	return ok
 }
 
+// noteBusy notes that trips are spread over a period, whether or not any is drawn.
+func (d *Demand) noteBusy(period Window) {
+	switch {
+	case period.From == ByProfile:
+		d.followsProfile = true
+	case period.From == period.Until:
+	case d.periods == nil:
+		d.periods = map[Window]bool{period: true}
+	default:
+		d.periods[period] = true
+	}
+}
+
 // AddRow is like Add for the next row of the table of trips.
 func (d *Demand) AddRow(from, to []int32, depart sim.Time) bool {
 	d.Numbered++
 	first := len(d.Trips)
 	// Even a circular row makes its draws, so that the later rows do not depend on the network.
-	ok := d.draw(from, to, 1, depart)
+	ok := d.draw(from, to, 1, Window{depart, depart})
 	if isCircular(from, to) {
 		d.Circular += d.Scale
 		d.Trips = d.Trips[:first]
@@ -80,7 +105,7 @@ func isCircular(from, to []int32) bool { return len(from) == 1 && len(to) == 1 &
 
 // draw scales and rounds a number of trips, and appends so many. The number of draws does not
 // depend on the junctions, so that two networks get the same trips as far as possible.
-func (d *Demand) draw(from, to []int32, trips float64, depart sim.Time) bool {
+func (d *Demand) draw(from, to []int32, trips float64, period Window) bool {
 	if d.Rand == nil {
 		d.Rand = new(sim.Rand)
 	}
@@ -93,16 +118,13 @@ func (d *Demand) draw(from, to []int32, trips float64, depart sim.Time) bool {
 		d.fractions = append(d.fractions, fraction{from[0], to[0], trips - whole})
 	}
 	offset := 0.0
-	if depart == ByProfile && trips > 0 {
-		d.followsProfile = true
+	if (period.From == ByProfile || period.From < period.Until) && trips > 0 {
 		offset = fp.Unfused(d.Rand.Float64())
 	}
 	for i := range int(whole) {
-		trip := Trip{Depart: depart, Number: d.Numbered}
+		trip := Trip{Number: d.Numbered}
 		trip.From, trip.To = d.pickEnds(from, to)
-		if depart == ByProfile {
-			trip.Depart = d.timeAt((float64(i) + offset) / whole)
-		}
+		trip.Depart = d.departure(period, (float64(i)+offset)/whole)
 		d.Trips = append(d.Trips, trip)
 	}
 	return true
@@ -161,6 +183,15 @@ func pickOther(junctions []int32, share float64, leftOut int32) int32 {
 	return junctions[i]
 }
 
+// departure returns the time by which a share of the trips of a period has started.
+func (d *Demand) departure(period Window, share float64) sim.Time {
+	if period.From == ByProfile {
+		return d.timeAt(share)
+	}
+	length := period.Until.Sub(period.From)
+	return period.From.Add(min(sim.FromSeconds(share*length.Seconds()), max(length-1, 0)))
+}
+
 // timeAt returns the time by which a share of the profile's trips has started.
 func (d *Demand) timeAt(share float64) sim.Time {
 	total := 0.0
@@ -189,7 +220,8 @@ func (d *Demand) Hours() int {
 }
 
 // BusyHours returns the least number of hours, each from any time on, that hold all departures.
-// Every hour of the profile that has a weight counts, whether or not a trip was drawn in it.
+// Every period, and every hour of the profile that has a weight, counts whether or not a trip was
+// drawn in it.
 func (d *Demand) BusyHours() int {
 	times := make([]sim.Time, len(d.Trips))
 	for i, trip := range d.Trips {
@@ -201,6 +233,7 @@ func (d *Demand) BusyHours() int {
 			times = append(times, start, start.Add(sim.Hour-1))
 		}
 	}
+	times = append(times, d.timesOfPeriods()...)
 	slices.Sort(times)
 	hours := 0
 	covered := sim.Time(0)
@@ -213,15 +246,36 @@ func (d *Demand) BusyHours() int {
 	return max(hours, 1)
 }
 
-// SimulatedHours returns the whole hours from time 0 in which a trip departs, or to which the
-// profile gives a weight.
+// timesOfPeriods returns the first and the last moment of each hour of the periods, in order.
+func (d *Demand) timesOfPeriods() (times []sim.Time) {
+	byStart := func(a, b Window) int { return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.Until, b.Until)) }
+	covered := sim.Time(0)
+	for _, period := range slices.SortedFunc(maps.Keys(d.periods), byStart) {
+		for at := max(period.From, covered); at < period.Until; at = covered {
+			covered = min(at.Add(sim.Hour), period.Until)
+			times = append(times, at, covered-1)
+		}
+	}
+	return times
+}
+
+// SimulatedHours returns the whole hours from time 0 in which a trip departs, which a period
+// touches, or to which the profile gives a weight.
 func (d *Demand) SimulatedHours() (hours []Window) {
-	isBusy := make([]bool, max(d.Hours(), len(d.Profile)))
+	ofPeriods := d.timesOfPeriods()
+	count := max(d.Hours(), len(d.Profile))
+	if len(ofPeriods) > 0 {
+		count = max(count, int(slices.Max(ofPeriods)/sim.Time(sim.Hour))+1)
+	}
+	isBusy := make([]bool, count)
 	for hour, weight := range d.Profile {
 		isBusy[hour] = d.followsProfile && weight > 0
 	}
 	for _, trip := range d.Trips {
 		isBusy[trip.Depart/sim.Time(sim.Hour)] = true
+	}
+	for _, at := range ofPeriods {
+		isBusy[at/sim.Time(sim.Hour)] = true
 	}
 	for hour, busy := range isBusy {
 		if busy {
