@@ -117,7 +117,7 @@ func TestOnlyAVoidAtTheRimWithACoastIsTheSea(t *testing.T) {
 }
 
 // The terrains have a relief of 1,000 m. No method knows the ground in a void, so the test asks that
-// the two differ by less than GDAL errs, and that GDAL is no nearer to the truth.
+// the two differ by less than GDAL errs, and that the error is at most 5 % above GDAL's.
 func TestPeerVoidsAreFilledAboutAsByGDAL(t *testing.T) {
 	first, end := tier.Seeds(40)
 	command := exec.Command(tier.Peer(t, "python"), "testdata/filled.py", fmt.Sprint(first), fmt.Sprint(end))
@@ -149,6 +149,6 @@ func TestPeerVoidsAreFilledAboutAsByGDAL(t *testing.T) {
 	t.Logf("%.0f cells: %.1f m from GDAL on average and %.0f m at worst; %.1f m from the truth, and GDAL %.1f m",
 		cells, apart/cells, worst, ours/cells, theirs/cells)
 	if !(apart < theirs && ours < 1.05*theirs) {
-		t.Error("want less between the two than between GDAL and the truth, and no greater error than GDAL's")
+		t.Error("want less between the two than between GDAL and the truth, and an error within a twentieth of GDAL's")
 	}
 }
