@@ -89,7 +89,7 @@ func byDirection(roads []gridRoad) (links []gridRoad) {
 	return links
 }
 
-func tableOf(header string, roads []gridRoad, row func(i int, road gridRoad) string) string {
+func rowsOfRoads(header string, roads []gridRoad, row func(i int, road gridRoad) string) string {
 	for i, road := range roads {
 		header += "\n" + row(i, road)
 	}
@@ -129,7 +129,7 @@ func asPlainTable(r *rand.Rand, roads []gridRoad) (w writing) {
 	}
 	header := "from,to," + codes[0] + ",length (m),speed (m/s),lanes_ab,lanes_ba,capacity_per_lane (1/h)"
 	w.files = []string{"nodes.csv", gridNodes("name,x (m),y (m)", 1), "link.csv",
-		tableOf(header, roads, func(i int, road gridRoad) string {
+		rowsOfRoads(header, roads, func(i int, road gridRoad) string {
 			code := codes[1]
 			if road.isTwoWay {
 				code = codes[3]
@@ -150,7 +150,7 @@ func asGMNS(r *rand.Rand, roads []gridRoad) (w writing) {
 	}{{"meter", "kph", 1, 1 / 3.6}, {"km", "km/h", 1000, 1 / 3.6}, {"mile", "mph", 1609.344, 0.44704}, {"foot", "mph", 0.3048, 0.44704}}
 	u := units[r.IntN(len(units))]
 	directed := []string{"1", "TRUE", ""}[r.IntN(3)]
-	links := tableOf("link_id,from_node_id,to_node_id,directed,dir_flag,length,free_speed,lanes,capacity,allowed_uses",
+	links := rowsOfRoads("link_id,from_node_id,to_node_id,directed,dir_flag,length,free_speed,lanes,capacity,allowed_uses",
 		byDirection(roads), func(i int, road gridRoad) string {
 			return fmt.Sprintf("%d,%d,%d,%s,%d,%v,%v,%v,900,%s", i, road.from, road.to, directed, 1-2*r.IntN(2),
 				road.metres/u.metres, 20/u.pace, road.lanes[0], []string{"ALL", "", `"bike, auto"`}[r.IntN(3)])
@@ -172,7 +172,7 @@ func asGMNS(r *rand.Rand, roads []gridRoad) (w writing) {
 
 // asOSM2GMNS has the capacities of whole links, and speeds in the units in which they are posted.
 func asOSM2GMNS(r *rand.Rand, roads []gridRoad) writing {
-	links := tableOf("from_node_id,to_node_id,length (m),free_speed,free_speed_raw,lanes,capacity",
+	links := rowsOfRoads("from_node_id,to_node_id,length (m),free_speed,free_speed_raw,lanes,capacity",
 		byDirection(roads), func(_ int, road gridRoad) string {
 			speed := []string{"72,", "72,45 mph", "44.73873,44.73873 mph"}[r.IntN(3)]
 			return fmt.Sprintf("%d,%d,%v,%s,%v,%v", road.from, road.to, road.metres, speed, road.lanes[0], 900*road.lanes[0])
@@ -181,7 +181,7 @@ func asOSM2GMNS(r *rand.Rand, roads []gridRoad) writing {
 }
 
 func asMATSim(_ *rand.Rand, roads []gridRoad) writing {
-	return writing{files: []string{"link.csv", tableOf("link;from_node;to_node;length;freespeed;capacity;lanes;modes",
+	return writing{files: []string{"link.csv", rowsOfRoads("link;from_node;to_node;length;freespeed;capacity;lanes;modes",
 		byDirection(roads), func(i int, road gridRoad) string {
 			return fmt.Sprintf("%d;%d;%d;%v;20;%v;%v;car,bike", i, road.from, road.to, road.metres, 900*road.lanes[0], road.lanes[0])
 		}) + "rail;0;5;10;30;9999;1;pt\n"}}
@@ -190,7 +190,7 @@ func asMATSim(_ *rand.Rand, roads []gridRoad) writing {
 func asAequilibraE(_ *rand.Rand, roads []gridRoad) writing {
 	header := "link_id,a_node,b_node,direction,distance,modes,speed_ab,speed_ba,capacity_ab,capacity_ba"
 	return writing{
-		files: []string{"link.csv", tableOf(header, roads, func(i int, road gridRoad) string {
+		files: []string{"link.csv", rowsOfRoads(header, roads, func(i int, road gridRoad) string {
 			if road.isTwoWay {
 				return fmt.Sprintf("%d,%d,%d,0,%v,tcw,72,72,%v,%v", i, road.from, road.to, road.metres, 900*road.lanes[0], 900*road.lanes[1])
 			}
@@ -231,12 +231,12 @@ func TestLengthsInAnotherUnitThanIsSaidAreRefused(t *testing.T) {
 	for meant, size := range units {
 		for said := range units {
 			files := []string{"nodes.csv", gridNodes("name,x (m),y (m)", 1), "link.csv",
-				tableOf("from,to,length ("+said+")", roads, func(_ int, road gridRoad) string {
+				rowsOfRoads("from,to,length ("+said+")", roads, func(_ int, road gridRoad) string {
 					return fmt.Sprintf("%d,%d,%v", road.from, road.to, math.Round(road.metres/size*1000)/1000)
 				})}
 			c, _ := linksCase(t, "", files...)
 			if said != meant {
-				c.Refused("as if "+meant+" were read as "+said + ";")
+				c.Refused("as if " + meant + " were read as " + said + ";")
 				c, _ = linksCase(t, "{check_lengths: false}", files...)
 			}
 			c.Load()

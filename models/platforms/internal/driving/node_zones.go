@@ -35,5 +35,5 @@ func (r *demandReader) useZonesOfNodes() {
 		r.labels.ZoneNames = append(r.labels.ZoneNames, z.Name)
 		r.ends[z.Name] = &end
 	}
-	r.respell = spelling.Matcher(r.ends, spelling.Key)
+	r.respell = r.matcher(spelling.Key)
 }
