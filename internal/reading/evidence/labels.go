@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// label is a sort of number that names something, and is no amount.
-type label struct {
+// labelSort is a sort of number that names something, and is no amount.
+type labelSort struct {
 	// words are those of its headings.
 	words string
 	// values matches most of its values.
@@ -15,8 +15,8 @@ type label struct {
 
 const years = `(1[789]|2[01])\d\d(\.0)?`
 
-func labels() []label {
-	return []label{
+func labels() []labelSort {
+	return []labelSort{
 		{"code type key zip postcode", `\d+`},
 		{"year yr built opened", years},
 		{"lat latitude lon lng longitude", `-?\d{1,3}[.,]\d+`},
