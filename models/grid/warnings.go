@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/reading/evidence"
@@ -163,8 +162,7 @@ func (p *Params) reviewLengths(w *warnings) {
 		}
 	}
 	code := warning.AssumedUnit
-	help := `if the unit is wrong, write the heading "length (` + units.Blank + `)", and ` +
-		quantity.NewMeasure("km").BlankHelp()
+	help := "if the unit is wrong, " + quantity.NewMeasure("km").HeadingHelp("length")
 	reason := `the line is over %d km long, which is unusual in a distribution network; ` + help
 	if evidence.AreMetres(lengths) {
 		code = warning.Refused

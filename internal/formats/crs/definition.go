@@ -199,7 +199,8 @@ func (d *Definition) projection(e ellipsoid) chain {
 		return nil
 	}
 	// GeoTools gives a projection its own ellipsoid, such as the sphere of Web Mercator.
-	if major, minor := cmp.Or(given["semimajor"], e.a), given["semiminor"]; minor != 0 {
+	major := cmp.Or(given["semimajor"], e.a)
+	if minor := given["semiminor"]; minor != 0 {
 		e = ellipsoid{major, math.Sqrt(1 - mul(minor/major, minor/major))}
 	} else {
 		e.a = major

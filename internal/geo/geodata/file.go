@@ -321,7 +321,9 @@ func (f *File) decimals() (most int) {
 	scale := 1.0
 	for p := range f.positions {
 		for math.Round(p.X*scale)/scale != p.X || math.Round(p.Y*scale)/scale != p.Y {
-			if most, scale = most+1, scale*10; most == 3 {
+			most++
+			scale *= 10
+			if most == 3 {
 				return most
 			}
 		}

@@ -325,7 +325,8 @@ func (c *cleaner) cutToRun(t *Track) {
 	for _, report := range reports[n:] {
 		c.late.notef(report.Row, "set end later to use it", "this report of %s is after the end, and is not used", c.id)
 	}
-	if t.Reports = reports[:n]; n > 0 {
+	t.Reports = reports[:n]
+	if n > 0 {
 		t.Reports[0].AfterGap = false
 	}
 }

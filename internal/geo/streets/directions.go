@@ -141,8 +141,8 @@ func tellsDirections(c *evidence.Column) bool {
 // again in reverse, with the same length to within 1 %, gets one link from each of its rows.
 func (b *builder) waysOfRows(t LinkTable, pairs pairing) []way {
 	rows := t.Rows
-	var listing evidence.Listing
-	if listing.Rows = len(rows); !t.HasOneWay {
+	listing := evidence.Listing{Rows: len(rows)}
+	if !t.HasOneWay {
 		listing = pairs.listing(func(row, other int) bool { return rows[row].isLike(&rows[other]) })
 	}
 	stated := b.statedWays(t, listing)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/internal/geo/geodata"
@@ -17,7 +18,7 @@ import (
 const (
 	// toFillIn and unitToFillIn are the blanks of a proposal.
 	toFillIn     = "?"
-	unitToFillIn = "UNIT"
+	unitToFillIn = units.Blank
 	// maxListed bounds the values or properties that a message lists.
 	maxListed = 60
 )

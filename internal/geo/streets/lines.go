@@ -120,7 +120,8 @@ func (q *inquiry) giveUp(f *geodata.File, given Mapping, cause error) lineFile {
 	}
 	plain := Mapping{ignored: []string{"highway", "fclass"}}
 	l := given.lineFile(f)
-	l.File, l.isExtract, l.hasOthers = plain.translate(given.translate(f)), false, false
+	l.File = plain.translate(given.translate(f))
+	l.isExtract, l.hasOthers = false, false
 	return l
 }
 

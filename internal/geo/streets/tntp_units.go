@@ -163,7 +163,7 @@ func (b *builder) guessTimeUnit(lengthUnits []float64) (seconds float64) {
 		lengthUnitFor(speed/hour, lengthUnits) > 0 {
 		seconds, name = hour, "hours"
 	}
-	b.warnf(unitHelp("time_unit: 1 min, 1 h or 1 s", "free_flow_time (min)"),
+	b.warnf(unitHelp("time_unit: 1 min, 1 h or 1 s", "free_flow_time ("+unitToFillIn+")"),
 		"the file specifies no known time unit, so its times are assumed to be in %s", name)
 	return seconds
 }
@@ -177,7 +177,7 @@ func (b *builder) guessLengthUnit(units []float64) (metres float64) {
 		1:         "assumed to be in metres",
 		0:         "computed from the times at 50 km/h, since they fit neither kilometres nor metres",
 	}
-	b.warnf(unitHelp("length_unit: 1 km, 1 mi, 1 m or 1 ft", "length (km)"),
+	b.warnf(unitHelp("length_unit: 1 km, 1 mi, 1 m or 1 ft", "length ("+unitToFillIn+")"),
 		"the file specifies no known length unit, so its lengths are %s", outcome[metres])
 	return metres
 }

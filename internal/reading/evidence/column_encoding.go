@@ -1,30 +1,35 @@
 package evidence
 
 import (
-	"encoding/binary"
-
-	"github.com/simnode/simnode/internal/base/wire"
+	"bytes"
+	"encoding/gob"
 )
 
+// sentColumn is a Column as it passes between processes. Counts has an element for each value.
+type sentColumn struct {
+	Name   string
+	Values []string
+	Counts []int
+}
+
 // MarshalBinary lets a process pass a column to others of the same program.
-func (c *Column) MarshalBinary() (data []byte, _ error) {
-	appendText := func(text string) { data = append(binary.AppendUvarint(data, uint64(len(text))), text...) }
-	appendText(c.Name)
-	for _, value := range c.Values() {
-		appendText(value)
-		data = binary.AppendUvarint(data, uint64(*c.rows[value]))
+func (c *Column) MarshalBinary() ([]byte, error) {
+	sent := sentColumn{Name: c.Name, Values: c.Values()}
+	for _, value := range sent.Values {
+		sent.Counts = append(sent.Counts, *c.rows[value])
 	}
-	return data, nil
+	var data bytes.Buffer
+	err := gob.NewEncoder(&data).Encode(sent)
+	return data.Bytes(), err
 }
 
 // UnmarshalBinary reads what MarshalBinary has written.
 func (c *Column) UnmarshalBinary(data []byte) error {
-	r := wire.NewReader(data)
-	text := func() string { return string(r.Bytes(int(r.Uvarint()))) }
-	*c = Column{Name: text(), rows: map[string]*int{}}
-	for r.Len() > 0 && r.Err() == nil {
-		value := text()
-		c.rows[value] = new(int(r.Uvarint()))
+	var sent sentColumn
+	err := gob.NewDecoder(bytes.NewReader(data)).Decode(&sent)
+	*c = Column{Name: sent.Name, rows: map[string]*int{}}
+	for i := range min(len(sent.Values), len(sent.Counts)) {
+		c.rows[sent.Values[i]] = &sent.Counts[i]
 	}
-	return r.Err()
+	return err
 }

@@ -181,6 +181,11 @@ func (m Measure) BlankHelp() string {
 	return help + ", which must convert to " + m.Name
 }
 
+// HeadingHelp says how the heading of a column gets the unit that the user chooses.
+func (m Measure) HeadingHelp(column string) string {
+	return `write the heading "` + column + " (" + units.Blank + `)", and ` + m.BlankHelp()
+}
+
 // BlankFlaw refuses a text in which units.Blank has not been filled in.
 func (m Measure) BlankFlaw(text string) *flaw.Flaw {
 	return flaw.New(m.BlankHelp(), "%s still has a blank for the unit", flaw.Quote(text))

@@ -41,7 +41,8 @@ func (r *demandReader) readMatrix() {
 
 // addFlow adds trips that follow the profile, between two names.
 func (r *demandReader) addFlow(from, to string, trips float64) {
-	if at := func() scenario.Node { return r.Matrix }; trips > 0 {
+	at := func() scenario.Node { return r.Matrix }
+	if trips > 0 {
 		r.add(r.Matrix, r.named(from, at), r.named(to, at), trips, byProfile())
 	}
 }

@@ -313,7 +313,8 @@ func (r *periodReader) refuseTexts(c timeColumn, texts []string) {
 
 func (r *periodReader) refuseOpenEnds() {
 	help := "add the column end, or write ranges such as 07:00-09:00"
-	if starts, _ := r.texts(); r.start.heading != "" {
+	if r.start.heading != "" {
+		starts, _ := r.texts()
 		help = r.periodsHelp(r.start.heading, r.start.Column, starts)
 	}
 	r.refuse(help, "the periods are more than an hour apart, and have no length")
