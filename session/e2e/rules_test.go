@@ -76,7 +76,7 @@ type releasedRun struct {
 
 func releasedRuns() []releasedRun {
 	return []releasedRun{
-		{"a9e026a", "terrain", "bbe4b3771c87ef78", `"mean":259,`, false},
+		{"a9e026a", "terrain", "bbe4b3771c87ef78", `"mean":259,`, true},
 		{"a9e026a", "wildfire", "dd2a9382a8c3be35", "", true},
 		{"a9e026a", "island", "1f696424f3bdec3e", `"mean":1,`, true},
 		{"a9e026a", "ties", "950138ef28405843", "", true},
