@@ -169,7 +169,8 @@ func TestFlawsOfRoadTablesAreNamed(t *testing.T) {
 	streetTrip(t, streetEnds, "u,v\na,b\na,north\neast,b", "").Refused(`the node file has no junction "north"`)
 	streetTrip(t, "name,lat,lon\na,60.1,24.9", "u,v\na,a", "").Refused("the table has degrees", "the table has degrees")
 	streetTrip(t, "name,x,y\na,24.94,60.17\nb,24.95,60.17", "u,v\na,b", "").Refused("look like degrees")
-	short := streetTrip(t, streetEnds, "u,v,length\na,b,0.09", "")
+	streetTrip(t, streetEnds, "u,v,length\na,b,0.09", "").Refused("if the lengths are in degrees")
+	short := streetTrip(t, streetEnds, "u,v,length\na,b,0.09\na,m,5000\nm,b,5000", "")
 	if got := strings.Join(short.Load().Warnings, "\n"); !strings.Contains(got, "are the lengths in degrees") {
 		t.Errorf("got %s, want a warning about the lengths", got)
 	}
