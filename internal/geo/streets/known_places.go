@@ -87,20 +87,16 @@ func (p *Places) zones() (zones []Zone) {
 	return zones
 }
 
-// zonesOfNamesakes is for a model that numbers each centroid like its zone. Its matrices also name
-// outer stations, which lie in no zone, so each node stands for itself.
+// zonesOfNamesakes is for a model that numbers each centroid like its zone. A centroid may lie in
+// another zone, and an outer station in none, so each node stands for itself.
 func (p *Places) zonesOfNamesakes(zones []Zone) []Zone {
-	zones = slices.DeleteFunc(zones, func(z Zone) bool { return slices.Contains(z.Junctions, z.Name) })
-	isTaken := map[string]bool{}
-	for _, z := range zones {
-		isTaken[z.Name] = true
-	}
+	var own []Zone
+	isNode := map[string]bool{}
 	for _, j := range p.Junctions {
-		if !isTaken[j.Name] {
-			zones = append(zones, Zone{j.Name, []string{j.Name}})
-		}
+		own = append(own, Zone{j.Name, []string{j.Name}})
+		isNode[j.Name] = true
 	}
-	return zones
+	return append(own, slices.DeleteFunc(zones, func(z Zone) bool { return isNode[z.Name] })...)
 }
 
 // closeCentroids lets no route pass through a centroid. If a link joins two, they are junctions of

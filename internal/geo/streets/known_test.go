@@ -61,6 +61,13 @@ func TestUnitsOfGMNSThatMayBeWrongAreAskedFor(t *testing.T) {
 	}
 }
 
+func TestACentroidStandsForItsZoneAlsoFromOutside(t *testing.T) {
+	places, err := ReadKnownPlaces([]byte("node_id,x_coord,y_coord,zone_id\n1,0,0,1\n2,0,0,2\n3,0,0,2\n40,0,0,3\n"))
+	if got := fmt.Sprint(places.zones()); err != nil || got != "[{1 [1]} {2 [2]} {3 [3]} {40 [40]}]" {
+		t.Errorf("got %s and %v, want each node as its own zone", got, err)
+	}
+}
+
 func FuzzReadKnown(f *testing.F) {
 	f.Add(gmnsLinks, gmnsNodes, "long_length,speed,crs\nmile,mph,4326\n", true)
 	f.Add(gmnsLinks, "node_id,x_coord,y_coord,zone_id,node_type\n1,0,0,7,centroid\n2,129,0,7\n3,242,0\n", "", false)
