@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"math"
 	"reflect"
+	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/feature"
@@ -32,6 +34,17 @@ const optionalTag = `optional:"yes"`
 // byDefault returns the tag of a column that has a default.
 func byDefault(x float64) string {
 	return fmt.Sprintf("default:%q", strconv.FormatFloat(x, 'g', -1, 64))
+}
+
+// countsInPercent matches the name of a column in which 5 and 5% are the same.
+var countsInPercent = regexp.MustCompile(`(?i)percent|pct`)
+
+// byPercentDefault is byDefault for a percentage, so that the table refuses a 5 that means 5%.
+func byPercentDefault(x float64) string {
+	// A product with 100 could change the last digit.
+	digits, exponent, _ := strings.Cut(strconv.FormatFloat(x, 'e', -1, 64), "e")
+	power, _ := strconv.Atoi(exponent)
+	return fmt.Sprintf(`default:"%se%d%%"`, digits, power+2)
 }
 
 func (ros *roster) tableColumns(b *batch) []column {
@@ -61,6 +74,9 @@ func (t *template) withVariableColumns(columns []column) []column {
 			continue
 		case v.initial.Const && v.Type.Kind == script.Number && !math.IsInf(v.initial.Number(nil), 0):
 			c.tag = byDefault(v.initial.Number(nil))
+			if v.isPercentage && v.Type.Dim.Unit() == "" && !countsInPercent.MatchString(v.Name) {
+				c.tag = byPercentDefault(v.initial.Number(nil))
+			}
 		case v.initial.Const && v.Type.Kind == script.Bool:
 			c.tag = fmt.Sprintf(`default:"%t"`, v.initial.Bool(nil))
 		}

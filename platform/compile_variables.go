@@ -4,6 +4,7 @@ import (
 	"math"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/rules/script"
@@ -18,6 +19,8 @@ type variable struct {
 	bit     uint64
 	initial *script.Expr
 	set     func(*script.Frame)
+	// isPercentage is set if the first value is written like 10%.
+	isPercentage bool
 	// low and high bound the initial values of a numeric variable. If steady is set, the bounds
 	// hold for the whole run: all initial values are known, and no script assigns the variable.
 	low, high float64
@@ -65,6 +68,7 @@ func (t *template) readVariables() {
 			bit:     1 << len(t.vars),
 			initial: value,
 		}
+		v.isPercentage = strings.HasSuffix(e.Value.Text(), "%")
 		if value.OK() {
 			v.Offset = t.addField(e.Key, goType(v.Type))
 			if list != nil {

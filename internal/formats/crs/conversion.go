@@ -54,9 +54,9 @@ func (c *Conversion) OnEarth(x, y float64) (lon, lat float64, known bool) {
 // IsIdentity reports whether the coordinates are used as they are.
 func (c *Conversion) IsIdentity() bool { return len(c.steps) == 0 }
 
-// Stretch returns the fraction by which lengths near a converted position differ from lengths on
-// the ground, or 0 if the fraction is unknown.
-func (c *Conversion) Stretch(x, y float64) (share float64) {
+// Stretch returns the greatest fraction by which lengths near a converted position differ from
+// lengths on the ground, or 0 if the fraction is unknown.
+func (c *Conversion) Stretch(x, y float64) float64 {
 	if c.toEarth == nil {
 		return 0
 	}
@@ -67,16 +67,19 @@ func (c *Conversion) Stretch(x, y float64) (share float64) {
 	sin := fp.Sin(lat * degree)
 	x, y = c.toEarth.inverse(lon, lat)
 	meridianRadius := e.a * e.w2(1) / (e.w2(sin) * math.Sqrt(e.w2(sin)))
-	legs := []struct{ east, north, radius float64 }{
-		{east: angle, radius: e.parallel(lat * degree)},
-		{north: angle, radius: meridianRadius},
+	// onMap returns what a metre on the ground becomes, in the direction of a step.
+	onMap := func(east, north, radius float64) (dx, dy float64) {
+		u, v := c.toEarth.inverse(lon+east, lat+north)
+		onGround := radius * angle * degree
+		return (u - x) / onGround, (v - y) / onGround
 	}
-	for _, leg := range legs {
-		u, v := c.toEarth.inverse(lon+leg.east, lat+leg.north)
-		onGround := leg.radius * angle * degree
-		share = max(share, math.Abs(fp.Norm(u-x, v-y)/onGround-1))
-	}
-	return share
+	eastX, eastY := onMap(angle, 0, e.parallel(lat*degree))
+	northX, northY := onMap(0, angle, meridianRadius)
+	// A circle becomes Tissot's ellipse, whose axes need not point east and north.
+	sum := fp.Norm(eastX+northY, eastY-northX)
+	difference := fp.Norm(eastX-northY, eastY+northX)
+	longest, shortest := sum+difference, math.Abs(sum-difference)
+	return max(longest-2, 2-shortest) / 2
 }
 
 // Into returns the conversion for a file of features. x, y is the middle of the file, in the file's

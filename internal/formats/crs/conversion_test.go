@@ -197,3 +197,18 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+// PROJ gives Europe's Lambert map scales from 0.987 to 1.013 at Lisbon, but 0.997 and 1.003 along
+// the meridian and the parallel.
+func TestAMapThatDistortsOnlyDiagonalLengthsIsConverted(t *testing.T) {
+	for _, place := range []struct {
+		name        string
+		x, y        float64
+		isConverted bool
+	}{{"Lisbon", 2_665_000, 1_946_000, true}, {"Berlin", 4_552_000, 3_273_000, false}} {
+		c, f := Coded(3035).Into(false, place.x, place.y)
+		if f != nil || c.IsIdentity() == place.isConverted {
+			t.Errorf("%s: the flaw is %v, and the conversion is %+v", place.name, f, c)
+		}
+	}
+}

@@ -163,8 +163,11 @@ func (g *Grid) fillVoids() {
 			"voids without data are filled from the ground around them (%s)", wording.Counted(v.Enclosed, "cell")))
 	}
 	if v.Beyond > 0 {
-		g.Warnings = append(g.Warnings, problemf(0,
-			"if they are the sea, set them to 0, for example with: gdalwarp -dstnodata None -wo INIT_DEST=0 FILE out.tif",
+		help := "if they are the sea, set them to 0, for example with: gdalwarp -dstnodata None -wo INIT_DEST=0 FILE out.tif"
+		if v.Enclosed > 0 { // That command would make shafts of the other voids.
+			help = "if they are the sea, set them to 0 with a mask of the coast, which spares the voids inland"
+		}
+		g.Warnings = append(g.Warnings, problemf(0, help,
 			"voids without data at the rim have no coast, so the ground is continued into them (%s)",
 			wording.Counted(v.Beyond, "cell")))
 	}
