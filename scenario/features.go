@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"bytes"
 	"path"
 	"slices"
 	"strings"
@@ -35,6 +36,9 @@ func (l *loader) reportFiles(p *sim.Program) {
 		switch grid := openField(file, nil); {
 		case grid == nil && (f.tag.Get("geo") != "" || isNamedAsMap(file.Name)):
 			p.Uses(feature.Map)
+			if mayHaveLinesOrFerries(file.Data) {
+				p.Uses(feature.LinesOrFerries)
+			}
 		case grid != nil && (!grid.IsText() || sidefiles.IsArchive(file.Data)):
 			p.Uses(feature.Heights)
 			if grid.IsConverted && grid.System.Kind != crs.Degrees {
@@ -48,4 +52,11 @@ func (l *loader) reportFiles(p *sim.Program) {
 func isNamedAsMap(name string) bool {
 	extensions := []string{".osm", ".pbf", ".geojson", ".gpx", ".tntp", ".shp"}
 	return slices.Contains(extensions, strings.ToLower(path.Ext(name)))
+}
+
+// mayHaveLinesOrFerries is false only for the plain XML of OpenStreetMap without the tags of ferries.
+func mayHaveLinesOrFerries(data []byte) bool {
+	has := func(text string) bool { return bytes.Contains(data, []byte(text)) }
+	isXML := bytes.HasPrefix(data, []byte("<")) && has("<osm")
+	return !isXML || has("ferry") || has("shuttle_train")
 }

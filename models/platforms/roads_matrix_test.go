@@ -322,3 +322,11 @@ for rows, columns in ("origin", "destination"), ("destination", "origin"):
 		}
 	}
 }
+
+func TestAMatrixMayListZonesWithoutRoadsIfTheyHaveNoTrips(t *testing.T) {
+	got := departures(t, star(t, "matrix: m.csv", "", "from,to,trips|a,b,2|a,lake,0|lake,b,0|"), 60)
+	if want := (map[slot]int{{"a", "b", 0}: 2}); !maps.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+	star(t, "matrix: m.csv", "", "from,to,trips|a,b,2|a,lake,1|").Refused(`no junction called "lake"`)
+}

@@ -104,8 +104,10 @@ const (
 	// Roster is a table of platforms.
 	Roster = "table of platforms"
 	// Map is a parameter of a Go model with shapes or roads.
-	Map     = "map as a parameter"
-	Parquet = "Parquet table"
+	Map = "map as a parameter"
+	// LinesOrFerries is such a map, unless it is plainly of OpenStreetMap and has no ferry.
+	LinesOrFerries = "map that may have lines or ferries"
+	Parquet        = "Parquet table"
 	// Totals is a row that sums others up, and JoinedTimes a table that has its dates and its times of
 	// day in two columns.
 	Totals      = "row of totals"

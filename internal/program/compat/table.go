@@ -40,6 +40,8 @@ func table() []correction {
 // since14 is the part of the table that grows. Prefer too many features to too few: a needless
 // repeat only takes time, but a missing one mixes two rules in one result.
 func since14() []correction {
+	// A Go model cannot report what the roads of its map have.
+	const unknownRoads = "map that may have lines or ferries"
 	return []correction{
 		row(v15, "quantities that differ only by rounding", "comparison", "arithmetic", "lookup", "store"),
 		row(v15, "the ends of movers' legs", "mover"),
@@ -66,12 +68,11 @@ func since14() []correction {
 		row(v15, "the limit on spawning at one instant", "spawn of its own kind"),
 		row(v15, "routes between stations that were rounded down", "routes that add up to almost 1"),
 		row(v15, "the mean, least and greatest of an empty total", "total + zero of a sample"),
-		// A Go model cannot report what the roads of its map have.
-		row(v15, "classes and directions in files of lines", "road properties by their values", "map as a parameter"),
-		row(v15, "ends of lines that almost touch", "ends of lines across a gap", "map as a parameter"),
+		row(v15, "classes and directions in files of lines", "road properties by their values", unknownRoads),
+		row(v15, "ends of lines that almost touch", "ends of lines across a gap", unknownRoads),
 		row(v15, "directions and capacities in tables of links", "further columns of links"),
 		row(v15, "the unit of lengths in TNTP", "unit of length from the nodes"),
-		row(v15, "ferries", "ferry", "map as a parameter"),
+		row(v15, "ferries", "ferry", unknownRoads),
 		row(v15, "the heights of voids in terrain", "voids of terrain"),
 		row(v15, "the projections of maps, and positions in their coordinates", "converted projection"),
 		row(v15, "the periods and directions of matrices", "periods or directions of a matrix"),

@@ -80,9 +80,21 @@ func (p *pairTable) isUsed(i int) bool {
 	return p.field(i, factorField).Float() > 0 && (p.periods == nil || p.isWide() || isPeriod)
 }
 
+func (p *pairTable) hasTrips(i int) bool {
+	for k := range p.trips {
+		if p.field(i, firstTripsField+k).Float() > 0 {
+			return true
+		}
+	}
+	return false
+}
+
 // addRow adds the trips of a row. per holds the time in the unit of each column of trips, or 0.
 func (p *pairTable) addRow(i int, per []sim.Duration) {
 	row := p.row(i)
+	if !p.hasTrips(i) && (p.ends[p.respell(row.from)] == nil || p.ends[p.respell(row.to)] == nil) {
+		return // A full matrix also lists the zones that have no road.
+	}
 	from := p.named(row.from, func() scenario.Node { return p.table.Cell(i, "from", row.from) })
 	to := p.named(row.to, func() scenario.Node { return p.table.Cell(i, "to", row.to) })
 	for k, column := range p.trips {
