@@ -1,9 +1,12 @@
 package platform
 
 import (
+	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/internal/reading/evidence"
@@ -53,6 +56,67 @@ func refuseUnreadDirections(table scenario.Table) {
 	}
 	unread.Refuse(found, streets.DirectionValues+"; "+unread.ReadingHelp(c, "direction", blanks),
 		"the column %q seems to give %s, but is not read", c.Name, evidence.OneWay)
+}
+
+// refuseUnreadAmounts refuses the columns that seem to hold what would otherwise be a default.
+func refuseUnreadAmounts(file scenario.Node, table scenario.Table, o streets.Options) {
+	const blank = " (" + units.Blank + ")"
+	unread := table.Unread()
+	// An empty column says that the default is meant.
+	has := func(column string) bool { return table.Has(column) || table.Missing(0, column) }
+	lookFor := func(topic evidence.Topic, column, unit string) {
+		found := evidence.ToRead(evidence.Roads().Find(topic, unread.Columns))
+		if len(found) == 0 || has(column) {
+			return
+		}
+		var answers [][]string
+		for _, c := range found {
+			meant := strings.TrimSuffix(column+evidence.WayOf(c), "_ab")
+			answers = append(answers, []string{"headings", c.Name, meant + unit})
+		}
+		unread.Refuse(found, "to read it, complete this mapping and put it "+file.MappingWith(answers...),
+			"the column %q seems to give %s, but is not read", found[0].Name, topic)
+	}
+	if !has("free_time") {
+		lookFor(evidence.SpeedLimit, "speed_limit", blank)
+	}
+	if !o.IgnoresCapacity {
+		lookFor(evidence.Lanes, "lanes", "")
+	}
+	if !o.IgnoresCapacity && !has("lane_capacity") {
+		lookFor(evidence.Capacity, "capacity", blank)
+	}
+}
+
+// otherNamesHelp returns the remedy if the links name their ends by a column of the table of nodes
+// that is not read, and otherwise "".
+func (gf *geoFiles) otherNamesHelp(nodes scenario.Node, links []streets.Row) string {
+	if !nodes.Exists() {
+		return ""
+	}
+	if f, ok := gf.streetFile(nodes); !ok || f.format != streets.Table {
+		return ""
+	}
+	fields := reflect.VisibleFields(gf.nodeRow())
+	fields[0].Tag += ` offers_unread:"yes"`
+	table, ok := gf.source.resolved(nodes).Table(reflect.StructOf(fields))
+	if !ok {
+		return ""
+	}
+	var names evidence.Column
+	for i := range table.Rows.Len() {
+		names.Add(table.Rows.Index(i).Field(0).String())
+	}
+	ends := map[string]bool{}
+	for _, l := range links {
+		ends[l.From], ends[l.To] = true, true
+	}
+	unread := table.Unread()
+	c := evidence.NamingNodes(unread.Columns, &names, func(name string) bool { return ends[name] })
+	if c == nil {
+		return ""
+	}
+	return fmt.Sprintf("the links seem to use the names in its column %q; %s", c.Name, unread.ReadingHelp(c, "name", nil))
 }
 
 // translationOf returns the mapping of a table in a known format.

@@ -1,6 +1,7 @@
 package platform
 
 import (
+	"cmp"
 	"errors"
 	"reflect"
 	"slices"
@@ -99,7 +100,7 @@ func (gf *geoFiles) readStreets(
 	}
 	made, _ := f.made.LoadOrStore(key, sync.OnceValues(read))
 	network, err := made.(func() (*geo.Streets, error))()
-	if !gf.streetsAccepted(file, f, row, err) {
+	if !gf.streetsAccepted(file, nodes, f, row, err) {
 		return nil, false
 	}
 	gf.builder.Uses(streets.FeaturesOf(network)...)
@@ -155,6 +156,7 @@ func (gf *geoFiles) streetReader(
 		if !hasOneWay && o.OneWay == "" && !slices.ContainsFunc([]string{"directed", "two_way"}, table.Has) {
 			refuseUnreadDirections(table)
 		}
+		refuseUnreadAmounts(gf.source.resolved(file), table, o)
 		return func() (*geo.Streets, error) {
 			return o.FromRows(streets.LinkTable{Rows: streets.RowsOf(table.Rows), HasOneWay: hasOneWay}, places)
 		}, true
@@ -207,13 +209,22 @@ func refuseDoubts(file scenario.Node, doubts streets.Doubts) {
 }
 
 // streetsAccepted is like accepted, but finds the line of a table's row.
-func (gf *geoFiles) streetsAccepted(file scenario.Node, f *streetFile, row reflect.Type, err error) bool {
+func (gf *geoFiles) streetsAccepted(file, nodes scenario.Node, f *streetFile, row reflect.Type, err error) bool {
 	if p, ok := errors.AsType[*geodata.Problem](err); ok && f.format == streets.Table && p.Line > 0 {
 		table, _ := gf.source.resolved(file).Table(row)
-		table.Cell(p.Line-1, "from", "").Errorf(p.Help, "%s", p.Text)
+		help := cmp.Or(gf.otherNamesHelp(nodes, streets.RowsOf(table.Rows)), p.Help)
+		table.Cell(p.Line-1, "from", "").Errorf(help, "%s", p.Text)
 		return false
 	}
 	return gf.accepted(file, err)
+}
+
+// nodeRow returns the type of the rows of a table of nodes. Its first field is the name.
+func (gf *geoFiles) nodeRow() reflect.Type {
+	if gf.world.earth {
+		return reflect.TypeFor[sim.EarthNode]()
+	}
+	return reflect.TypeFor[sim.Node]()
 }
 
 func (gf *geoFiles) readJunctions(node scenario.Node) (*streetFile, *streets.Places, bool) {
@@ -226,11 +237,7 @@ func (gf *geoFiles) readJunctions(node scenario.Node) (*streetFile, *streets.Pla
 		})
 		return f, places, ok
 	}
-	row := reflect.TypeFor[sim.Node]()
-	if gf.world.earth {
-		row = reflect.TypeFor[sim.EarthNode]()
-	}
-	table, ok := gf.source.resolved(node).Table(row)
+	table, ok := gf.source.resolved(node).Table(gf.nodeRow())
 	if !ok {
 		return nil, nil, false
 	}

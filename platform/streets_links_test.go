@@ -276,3 +276,50 @@ func TestTablesOfLinksAreRefusedWhereTheyHaveSeveralMeanings(t *testing.T) {
 		city.Refused(c.want)
 	}
 }
+
+func TestNoDefaultAppliesBesideAColumnThatHoldsTheValue(t *testing.T) {
+	const gmns = "from_node_id,to_node_id,directed,length (m),"
+	for _, c := range []struct{ table, mapping, unit, ignored, want string }{
+		{"from,to,length (m),Cap_AB,Cap_BA\na,b,100,900,700\n",
+			`{Cap_AB: "capacity (UNIT)", Cap_BA: "capacity_ba (UNIT)"}`, "1/h", "Cap_AB, Cap_BA",
+			"a>b 100 m 7 s 900/h, b>a 100 m 7 s 700/h"},
+		{gmns + "free_speed (km/h),capacity,Cap_AB,Cap_BA\na,b,false,100,36,,900,700\n",
+			`{Cap_AB: capacity_ab, Cap_BA: capacity_ba}`, "", "Cap_AB, Cap_BA",
+			"a>b 100 m 10 s 900/h, b>a 100 m 10 s 700/h"},
+		{gmns + "free_speed,speed_limit\na,b,false,100,,18\n", `{speed_limit: "free_speed (UNIT)"}`, "km/h",
+			"speed_limit", "a>b 100 m 20 s 1800/h, b>a 100 m 20 s 1800/h"},
+		{gmns + "free_speed (km/h),num_lanes\na,b,false,100,36,2\n", `{num_lanes: lanes}`, "", "num_lanes",
+			"a>b 100 m 10 s 3600/h, b>a 100 m 10 s 3600/h"},
+	} {
+		city, _ := linksCase(t, "", "link.csv", c.table)
+		city.Refused(c.mapping)
+		city, _ = linksCase(t, "{ignore: ["+c.ignored+"]}", "link.csv", c.table)
+		city.Load()
+		city, links := linksCase(t, "{headings: "+strings.ReplaceAll(c.mapping, "UNIT", c.unit)+"}", "link.csv", c.table)
+		if city.Load(); strings.Join(links(), ", ") != c.want {
+			t.Errorf("got %q from %s, want %s", links(), c.table, c.want)
+		}
+	}
+}
+
+func TestNodesAreFoundByTheNamesThatTheLinksUse(t *testing.T) {
+	for _, c := range []struct{ links, nodes, refusal string }{
+		{"1,2", "id,x (m),y (m)\n1.0,0,0\n2.0,100,0", ""},
+		{"1.0,2.0", "id,x (m),y (m)\n1,0,0\n2,100,0", ""},
+		{"1,2\n2.0,1", "id,x (m),y (m)\n1,0,0\n2,100,0", `no junction "2.0"`},
+		{"1,2", "nid,osmid,x (m),y (m)\n1,901,0,0\n2,902,100,0", "nodes.csv: {headings: {nid: name}}"},
+		{"1,2", "nid,osmid,x (m),y (m)\n1,1,0,0\n3,3,100,0", "add it there"},
+	} {
+		city, links := linksCase(t, "", "link.csv", "from,to\n"+c.links+"\n", "nodes.csv", c.nodes+"\n")
+		if c.refusal != "" {
+			city.Refused(c.refusal)
+		} else if city.Load(); len(links()) != 2 || !strings.Contains(links()[0], " 100 m ") {
+			t.Errorf("got %q with %s, want two links of 100 m", links(), c.nodes)
+		}
+	}
+}
+
+func TestOptionalColumnsAreOfferedWithABlankForTheirUnit(t *testing.T) {
+	city, _ := linksCase(t, "", "link.csv", "from,Z,a0\n1,2,6\n")
+	city.Refused("speed_limit (UNIT), lanes, capacity (UNIT), free_time (UNIT), signal")
+}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
@@ -64,7 +65,10 @@ func (p *proposer) proposal(wanted []*column) string {
 		case (c.isRequired() && p.header.purpose != ofPoints) || slices.Contains(wanted, c):
 			putText(proposed, c.name, headingsKey, blankHeading(c.name))
 			blanks = []string{"each " + blankHeading("...")}
-		case c.tag.Get("rare") != "yes":
+		case c.tag.Get("rare") == "yes":
+		case c.numeric() && c.tag.Get("declared") != "yes" && !c.impliesUnit():
+			optional = append(optional, c.name+" ("+units.Blank+")")
+		default:
 			optional = append(optional, c.name)
 		}
 	}

@@ -63,7 +63,7 @@ func (p Params) fromMap(b *sim.Builder) (*Params, error) {
 	for _, w := range slices.Concat(network.Warnings, streets.Refusals(network)) {
 		b.Warn(w.Code(warning.DoubtfulGeography), "params.map", "%s: %v", p.Map.Name, w)
 	}
-	for _, doubt := range streets.DoubtsOf(network).WithoutMapping("lanes") {
+	for _, doubt := range streets.DoubtsOf(network).WithoutMapping("lanes", "capacity") {
 		b.Warn(warning.Refused, "params.map", "%s: %v", p.Map.Name, doubt)
 	}
 	b.Note("%s: %s; this model uses no lanes, traffic lights or turn restrictions",

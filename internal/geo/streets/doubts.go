@@ -85,9 +85,9 @@ func allowedValues(tag string) string {
 	case "maxspeed":
 		return `maxspeed is a number in km/h or mph, 0 if closed, or "" if unknown`
 	case "lanes":
-		return `lanes is the number in both directions together, 0 if closed, or "" if unknown`
+		return `lanes is the number in both directions together (lanes:forward in one), 0 if closed, or "" if unknown`
 	case "capacity":
-		return `capacity is in vehicles per hour, 0 if closed, or "" if unknown`
+		return `capacity is in vehicles per hour on all lanes of a direction, 0 if closed, or "" if unknown`
 	case "highway":
 		return "highway is a class such as motorway, primary, residential, service, footway or ferry, or no for what is no road"
 	case JoinKey:
@@ -145,12 +145,23 @@ func (q *inquiry) askAbout(tag string, topic evidence.Topic, found []*evidence.C
 	}
 	q.add(tag, "the property %s seems to give %s, but is not read",
 		strings.Join(wording.Abridge(names, maxListed), " or "), topic)
-	r := renaming{property: found[0].Name, tag: tag}
+	if !slices.Contains([]string{"maxspeed", "lanes", "capacity"}, tag) {
+		q.propose(renaming{property: found[0].Name, tag: tag})
+		return
+	}
+	suffixes := map[string]string{"_ab": sideSuffix(0), "_ba": sideSuffix(1)}
+	for _, c := range evidence.ToRead(found) {
+		q.propose(renaming{property: c.Name, tag: tag + suffixes[evidence.WayOf(c)]})
+	}
+}
+
+// propose adds a renaming to the proposal, with the blanks that it needs.
+func (q *inquiry) propose(r renaming) {
 	q.proposal.renamings = append(q.proposal.renamings, r)
 	// The codes that will be read once the proposal is accepted need no blanks.
 	trial := *q
 	trial.mapping = q.mapping.clone()
-	if tag == "oneway" {
+	if r.tag == "oneway" {
 		trial.readCodes(r)
 	}
 	trial.askForUnit(r)

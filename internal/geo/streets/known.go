@@ -80,6 +80,7 @@ func (r *knownReader) side(table string) *sheet {
 
 func (r *knownReader) read(places *Places) error {
 	r.readColumns()
+	r.askAboutUnread()
 	ways := r.readWays()
 	isOpen, err := r.readUses()
 	if err := cmp.Or(r.links.err, err, r.readShapes(places)); err != nil {
@@ -131,6 +132,44 @@ func (r *knownReader) readColumns() {
 	r.speeds, r.times = both(f.speed), both(f.time)
 	r.perLane, r.wholeLink = both(f.laneCapacity), both(f.capacity)
 	r.lanes = both("lanes number_of_lanes")
+}
+
+// askAboutUnread asks about the columns that seem to hold what would otherwise be a default.
+func (r *knownReader) askAboutUnread() {
+	lacks := func(lists ...[2][]float64) bool {
+		return !slices.ContainsFunc(lists, func(both [2][]float64) bool {
+			return slices.ContainsFunc(slices.Concat(both[:]...), func(x float64) bool { return x > 0 })
+		})
+	}
+	if r.Profile != Cars {
+		return
+	}
+	if r.format.speed != "" && lacks(r.speeds, r.times) {
+		r.askAboutColumns(evidence.SpeedLimit, r.format.speed, " ("+unitToFillIn+")", "")
+	}
+	if !r.IgnoresCapacity && lacks(r.lanes) {
+		r.askAboutColumns(evidence.Lanes, "lanes", "", "lanes are those of one direction; ")
+	}
+	if !r.IgnoresCapacity && r.format.capacity != "" && lacks(r.perLane, r.wholeLink) {
+		r.askAboutColumns(evidence.Capacity, "capacity", "", "capacities are in vehicles per hour; ")
+	}
+}
+
+// askAboutColumns proposes a heading, with a unit, for the columns about a topic.
+func (r *knownReader) askAboutColumns(topic evidence.Topic, heading, unit, hint string) {
+	found := evidence.ToRead(evidence.Roads().Find(topic, r.links.unmapped()))
+	if len(found) == 0 {
+		return
+	}
+	q := Question{
+		Text:   fmt.Sprintf("the column %s seems to give %s, but is not read", flaw.Quote(found[0].Name), topic),
+		Help:   hint + "list a column that means something else under ignore instead",
+		inFile: hint + "remove the column, or give it the heading " + heading + evidence.WayOf(found[0]) + unit,
+	}
+	for _, c := range found {
+		q.Answers = append(q.Answers, []string{"headings", c.Name, heading + evidence.WayOf(c) + unit})
+	}
+	r.ask(q)
 }
 
 // readWays returns the directions in which each row leads.

@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/internal/formats/csvtext"
 	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/internal/geo/geodata"
+	"github.com/simnode/simnode/internal/reading/evidence"
 )
 
 // Translation is what a scenario's mapping says about a table in a known format.
@@ -31,8 +32,10 @@ type sheet struct {
 	written []string
 	// headings holds them translated, in lower case, and without their units.
 	headings, units []string
-	rows            [][]string
-	lines           []int
+	// isMapped is set for the columns that the translation renames or ignores.
+	isMapped []bool
+	rows     [][]string
+	lines    []int
 	// err is the first problem.
 	err error
 }
@@ -54,17 +57,29 @@ func openSheet(text string, t Translation) (*sheet, *csvtext.Scanner) {
 	s := &sheet{}
 	for _, c := range cells {
 		name, unit := splitHeading(c.Text)
+		isMapped := false
 		for _, own := range slices.Sorted(maps.Keys(t.Headings)) {
 			if ownName, _ := splitHeading(own); ownName == name {
 				var given string
 				name, given = splitHeading(t.Headings[own])
-				unit = cmp.Or(given, unit)
+				unit, isMapped = cmp.Or(given, unit), true
 				break
 			}
 		}
 		s.written = append(s.written, c.Text)
 		s.headings = append(s.headings, name)
 		s.units = append(s.units, unit)
+		s.isMapped = append(s.isMapped, isMapped)
+	}
+	// A column that is mapped to a heading takes the place of the one that has it.
+	isTaken := map[string]bool{}
+	for i, heading := range s.headings {
+		isTaken[heading] = isTaken[heading] || s.isMapped[i]
+	}
+	for i, heading := range s.headings {
+		if isTaken[heading] && !s.isMapped[i] {
+			s.headings[i] = ""
+		}
 	}
 	return s, scanner
 }
@@ -165,6 +180,21 @@ func (s *sheet) find(headings string) column {
 		}
 	}
 	return column{s, -1}
+}
+
+// unmapped returns the values of the columns about which the translation says nothing.
+func (s *sheet) unmapped() (columns []*evidence.Column) {
+	for i, heading := range s.written {
+		if s.isMapped[i] || s.headings[i] == "" || strings.HasPrefix(heading, "_") {
+			continue
+		}
+		c := &evidence.Column{Name: heading}
+		for row := range s.rows {
+			c.Add(column{s, i}.text(row))
+		}
+		columns = append(columns, c)
+	}
+	return columns
 }
 
 // findBoth returns the columns for the way along a row (0), and for the way back (1).

@@ -345,7 +345,8 @@ func (r *lineReader) countTwins() (paired, lone int) {
 
 // findBlankKeys finds the properties that are 0 in all lines. Such a column was never filled in.
 func (b *builder) findBlankKeys(features []geodata.Feature) {
-	keys := []string{"capacity", "lanes", "maxspeed", "lanes:forward", "lanes:backward"}
+	keys := []string{"capacity", "lanes", "maxspeed", "lanes:forward", "lanes:backward",
+		"capacity:forward", "capacity:backward"}
 	for _, key := range keys {
 		hasOther := func(f geodata.Feature) bool { return len(f.Lines) > 0 && !isZero(f.Tag(key)) }
 		if !slices.ContainsFunc(features, hasOther) {
@@ -365,7 +366,7 @@ func (b *builder) withoutZeros(tag tags, lanes [2]lane) [2]lane {
 	zero := func(key string) bool { return isZero(tag(key)) && !slices.Contains(b.blank, key) }
 	for side := range lanes {
 		lacksLanes := zero("lanes") || (!isEdge(tag) && zero("lanes"+sideSuffix(side)))
-		if zero("capacity") || (b.Profile == Cars && (lacksLanes || zero("maxspeed"))) {
+		if zero("capacity") || zero("capacity"+sideSuffix(side)) || (b.Profile == Cars && (lacksLanes || zero("maxspeed"))) {
 			lanes[side] = lane{}
 		}
 	}

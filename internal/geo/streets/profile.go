@@ -205,10 +205,14 @@ func (b *builder) laneOf(tag tags, side int, lanes float64) lane {
 	}
 	posted := b.speedLimit(first(tag, "maxspeed"+sideSuffix(side), "maxspeed"))
 	ofZone := zoneSpeed(first(tag, "maxspeed:type", "source:maxspeed", "zone:maxspeed"))
+	ofSide := b.number(tag, "capacity"+sideSuffix(side))
+	if ofSide > 0 {
+		b.use(feature.RoadProperties)
+	}
 	return lane{
 		speed:    cmp.Or(posted, ofZone, speed*kmh),
 		lanes:    lanes,
-		capacity: cmp.Or(b.number(tag, "capacity"), lanes*capacity) / hour,
+		capacity: cmp.Or(ofSide, b.number(tag, "capacity"), lanes*capacity) / hour,
 		noSpeed:  tag("highway") == "" && posted == 0 && ofZone == 0,
 	}
 }

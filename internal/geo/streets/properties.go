@@ -43,6 +43,7 @@ func inquire(f *geodata.File, m Mapping, profile string) *inquiry {
 	if profile == Cars {
 		q.lookFor("maxspeed", evidence.SpeedLimit)
 		q.lookFor("lanes", evidence.Lanes)
+		q.lookFor("capacity", evidence.Capacity)
 	}
 	return q
 }

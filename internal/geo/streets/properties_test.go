@@ -117,6 +117,11 @@ func TestUnclearPropertiesAreRefusedAndOthersAreNot(t *testing.T) {
 		{Cars, "direction", "F,B", "", `{B: "?", F: "?"}`},
 		{Cars, "bike_dir", "FT,TF", "", `"bike_dir" seems to give`},
 		{Cars, "speed_limit", "25,30", osmID, "maxspeed (UNIT)"},
+		{Cars, "Cap_AB", "900,800", `, "Cap_BA": 700`, `{cap_ab: "capacity:forward", cap_ba: "capacity:backward"}`},
+		{Cars, "Lanes_AB", "0,2", "", `{"lanes:forward": {0: "?"}}`},
+		{Cars, "link_cap", "900,800", "", `{link_cap: capacity}`},
+		{Cars, "CAP", "20121,20122", "", ""},
+		{Walking, "Cap_AB", "900,800", "", ""},
 		{Cars, "direction", "clockwise,", osmID, ""},
 	} {
 		n := read(t, c.profile, linesWith(c.property, c.values, c.more))
@@ -163,6 +168,14 @@ func TestLinesThatAreDirectionsAreRefusedUntilTheMappingSaysSo(t *testing.T) {
 		if !strings.HasSuffix(got, want) && !strings.Contains(n.doubts.Text(), want) {
 			t.Errorf("%q: got %s, want %s", answer, got, want)
 		}
+	}
+}
+
+func TestEachDirectionOfALineHasItsOwnCapacity(t *testing.T) {
+	n := read(t, Cars, drawn(`11 12 "capacity:forward": 900, "capacity:backward": 700`,
+		`12 13 "capacity:forward": 500, "capacity:backward": 0`))
+	if got, want := n.capacities(), "1>2 1x900, 2>1 1x700, 2>3 1x500"; got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"math"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/feature"
@@ -150,9 +151,20 @@ func (b *builder) place(places *Places, line func(junction int32) int) error {
 			"in %d of its rows, and the last position is used", flaw.Quote(repeated[0]), len(repeated))
 	}
 	respell := spelling.Matcher(known, spelling.Key)
+	isJunction := make(map[string]bool, len(b.Junctions))
+	for _, j := range b.Junctions {
+		isJunction[j.Name] = true
+	}
 	for i := range b.Junctions {
 		j := &b.Junctions[i]
-		at, isPlaced := known[respell(j.Name)]
+		at, isPlaced := known[j.Name]
+		// Links that have both 1 and 1.0 would not meet, and so one of the names stays unknown.
+		if twin := otherWhole(j.Name); !isPlaced && !isJunction[twin] {
+			at, isPlaced = known[twin]
+		}
+		if !isPlaced {
+			at, isPlaced = known[respell(j.Name)]
+		}
 		if !isPlaced {
 			return problemf(line(int32(i)), "add it there, or correct the name",
 				"the node file has no junction %s", flaw.Quote(j.Name))
@@ -160,6 +172,14 @@ func (b *builder) place(places *Places, line func(junction int32) int) error {
 		j.At = at
 	}
 	return nil
+}
+
+// otherWhole returns 19.0, as pandas may write it, for the name 19, and 19 for 19.0.
+func otherWhole(name string) string {
+	if whole, ok := strings.CutSuffix(name, ".0"); ok {
+		return whole
+	}
+	return name + ".0"
 }
 
 // misplaced returns a problem if one of the points lies outside the space.

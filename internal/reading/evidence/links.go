@@ -331,3 +331,38 @@ func FacilityClass(kind string) string {
 	}
 	return ""
 }
+
+// WayOf returns "_ab" for a column that is named as one for the way along a row, "_ba" for the way
+// back, and otherwise "".
+func WayOf(c *Column) string {
+	name, _, _ := strings.Cut(strings.ReplaceAll(c.Name, "[", "("), "(")
+	name = strings.ToLower(withoutPunctuation(name))
+	for _, way := range []string{"ab", "ba"} {
+		if strings.HasPrefix(name, way) || strings.HasSuffix(name, way) {
+			return "_" + way
+		}
+	}
+	return ""
+}
+
+// ToRead chooses among columns about one topic: the first, and its twin for the other direction.
+func ToRead(found []*Column) []*Column {
+	for _, c := range found {
+		if first, way := WayOf(found[0]), WayOf(c); first != "" && way != "" && way != first {
+			return []*Column{found[0], c}
+		}
+	}
+	return found[:min(len(found), 1)]
+}
+
+// NamingNodes returns the column of a table of nodes that has far more of the links' ends than the
+// column of names does, or nil.
+func NamingNodes(columns []*Column, names *Column, isEnd func(string) bool) (best *Column) {
+	most := 2 * names.Count(isEnd)
+	for _, c := range columns {
+		if ends := c.Count(isEnd); ends > most && c.Filled() == len(c.rows) {
+			best, most = c, ends
+		}
+	}
+	return best
+}

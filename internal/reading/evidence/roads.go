@@ -12,6 +12,7 @@ const (
 	OneWay         Topic = "which streets are one-way"
 	SpeedLimit     Topic = "the speed limits"
 	Lanes          Topic = "the lanes"
+	Capacity       Topic = "the capacities"
 	NotForCars     Topic = "which lines are not for cars"
 	NotForBicycles Topic = "which lines are not for bicycles"
 	NotForWalking  Topic = "which lines are not for walking"
@@ -21,7 +22,7 @@ const (
 const className = `class|klass|typ|kind|categ|func|code|desc|feat|hier|layer|nature|mtfcc|use$|` +
 	`(high|rail|water)way$`
 
-// Roads returns the clues in the properties of lines.
+// Roads returns the clues in the properties of lines, and in the columns of links.
 func Roads() Clues {
 	const (
 		maxCodes      = 10
@@ -34,7 +35,10 @@ func Roads() Clues {
 		compassPoint = `[nsew]|[ns][ew]|(north|south)?(east|west)?`
 		// aboveZero matches a number other than 0, which may have a unit.
 		aboveZero = `[-+]?[0.]*[1-9][\d.]*( .*)?`
+		postcode  = `\d{5}` // CAP in Italy
 	)
+	// ofAnyWay also matches a name with a unit, and one for a single direction as in Cap_AB.
+	ofAnyWay := func(name string) string { return `^(ab|ba)?(` + name + `)(ab|ba)?([(\[].*)?$` }
 	return Clues{
 		{About: OneWay, Name: `(two|2)way`},
 		{About: OneWay, Name: `(one|1)way|einbahn|sensunique|sensounico`, Unless: []string{twoWay}},
@@ -45,6 +49,12 @@ func Roads() Clues {
 			Name: `(speed|spd)(lim|mph|kph|kmh)|(max|posted|post)(speed|spd)|^(speed|mph)$`},
 		{About: Lanes, Some: []string{aboveZero},
 			Name: `^(n|no|nb|nbr|num|number|total|travel|thru|through)(of)?lanes?$|^lanes?(count|cnt|num|total)$`},
+		{About: SpeedLimit, Some: []string{aboveZero}, Name: ofAnyWay(`(free|freeflow|ff)?(speed|spd)`)},
+		{About: Lanes, Some: []string{aboveZero}, Name: ofAnyWay(`(n|num|perm)?lanes`)},
+		{About: Capacity, Some: []string{aboveZero}, Name: `^cap$`, Unless: []string{postcode}},
+		{About: Capacity, Some: []string{aboveZero}, Name: `^(ab|ba)cap([(\[]|$)|^cap(ab|ba)?[(\[]|^cap(ab|ba)$`},
+		{About: Capacity, Some: []string{aboveZero},
+			Name: ofAnyWay(`capacity?|(link|road|hourly|total)cap(acity)?|cap(acity)?(vph|hr|(per)?hour|perh)`)},
 	}
 }
 
