@@ -20,8 +20,12 @@ type unreadColumn struct {
 	Values  *evidence.Column
 }
 
-// offersUnread reports whether a column of a table has the tag offers_unread.
+// offersUnread reports whether a table's rows review the unread columns, or have the tag that asks
+// for them.
 func (f *field) offersUnread() bool {
+	if reflect.PointerTo(f.rowType()).Implements(reflect.TypeFor[unreadReviewer]()) {
+		return true
+	}
 	return slices.ContainsFunc(f.columns, func(c *field) bool { return c.tag.Get("offers_unread") == "yes" })
 }
 
@@ -55,7 +59,7 @@ func (b *tableBody) unreadColumns(data *rowLines) (unread []unreadColumn) {
 //
 // A table offers them if any field of its rows has the tag offers_unread:"yes". The caller of
 // Node.Table or Node.Recording gets them from Table.Unread. The table of a Go model's parameter
-// passes them to the method ReviewUnread(Unread) of its row type.
+// needs no tag, and passes them to the method ReviewUnread(Unread) of its row type.
 type Unread struct {
 	// Columns is in the order of the header, and must not be changed. A column that the mapping
 	// names, or whose heading is empty or begins with _, is not among them.

@@ -18,7 +18,7 @@ const (
 
 // Road is a row of the table of roads.
 type Road struct {
-	From   string  `col:"from" also:"u,source" offers_unread:"yes" doc:"junction at one end"`
+	From   string  `col:"from" also:"u,source" doc:"junction at one end"`
 	To     string  `col:"to" also:"v,target" doc:"junction at the other end"`
 	Length float64 `col:"length" unit:"m" default:"0 m" min:"0 m" zero:"the distance between the junctions" doc:"length of the road; if empty, the distance between its junctions"`
 	OneWay bool    `col:"one_way" default:"false" doc:"whether it has only the lane from the first junction to the second"`

@@ -183,11 +183,10 @@ func (spans Spans) TooShort() (count int) {
 // SpeedUnitBeside returns the unit of speed that goes with a unit of length, unless the speeds
 // speak against it. The format GMNS pairs them so.
 func SpeedUnitBeside(lengthUnit float64, speeds []float64) Unit {
-	areMany := func(is func(float64) bool) bool { return 10*count(speeds, is) > len(speeds) }
 	if lengthUnit == 0 {
 		return Unit{}
 	} else if (Unit{Size: mile}).Is(lengthUnit) || (Unit{Size: foot}).Is(lengthUnit) {
-		if areMany(func(x float64) bool { return x > 85 }) {
+		if 10*count(speeds, func(x float64) bool { return x > 85 }) > len(speeds) {
 			return Unit{}
 		}
 		return Unit{"mph", mile / 3600}
@@ -195,7 +194,8 @@ func SpeedUnitBeside(lengthUnit float64, speeds []float64) Unit {
 	// Limits such as 25 and 35 are posted in miles, and speeds such as 13.9 are in m/s.
 	isPostedInMiles := func(x float64) bool { return x > 20 && math.Mod(x, 10) == 5 }
 	isMetresASecond := func(x float64) bool { return x < 20 || (x < 37 && x != math.Floor(x)) }
-	if areMany(isPostedInMiles) || 2*count(speeds, isMetresASecond) > len(speeds) {
+	// Most links may have the default of a tool, beside a few with posted limits.
+	if 50*count(speeds, isPostedInMiles) > len(speeds) || 2*count(speeds, isMetresASecond) > len(speeds) {
 		return Unit{}
 	}
 	return Unit{"km/h", 1 / 3.6}
