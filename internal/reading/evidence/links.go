@@ -107,6 +107,8 @@ const (
 	winding = 1.45
 	// plain is for a test that many factors could pass by chance.
 	plain = 1.15
+	// straight is for kilometres that are read as miles, since roads can wind by that factor.
+	straight = 1.03
 )
 
 // fit reports whether most stated lengths, times a factor, are those of the lines.
@@ -162,7 +164,11 @@ func (spans Spans) Mistaken() (meant, read Unit, isMistaken bool) {
 	const fewest = 3
 	for _, read := range lengthUnits() {
 		for _, meant := range lengthUnits() {
-			if meant != read && spans.fit(meant.Size/read.Size, plain, fewest) {
+			greatest := plain
+			if meant.Name == "km" && read.Name == "mi" {
+				greatest = straight
+			}
+			if meant != read && spans.fit(meant.Size/read.Size, greatest, fewest) {
 				return meant, read, true
 			}
 		}

@@ -14,3 +14,11 @@ func TestAFewLimitsInMilesPutTheUnitOfSpeedsInDoubt(t *testing.T) {
 		t.Errorf("got %v, want no unit", got)
 	}
 }
+
+func TestWindingRoadsAreNotTakenForKilometresReadAsMiles(t *testing.T) {
+	for stated, want := range map[float64]bool{1609: true, 1630: true, 1700: false, 1300: false} {
+		if _, _, got := slices.Repeat(Spans{{stated, 1000}}, 4).Mistaken(); got != want {
+			t.Errorf("%g m for 1,000 m: got %t", stated, got)
+		}
+	}
+}
