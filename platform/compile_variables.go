@@ -68,7 +68,7 @@ func (t *template) readVariables() {
 			bit:     1 << len(t.vars),
 			initial: value,
 		}
-		v.isPercentage = strings.HasSuffix(e.Value.Text(), "%")
+		v.isPercentage = e.Value.IsText() && strings.HasSuffix(e.Value.Text(), "%")
 		if value.OK() {
 			v.Offset = t.addField(e.Key, goType(v.Type))
 			if list != nil {

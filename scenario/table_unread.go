@@ -23,7 +23,8 @@ type unreadColumn struct {
 // offersUnread reports whether a table's rows review the unread columns, or have the tag that asks
 // for them.
 func (f *field) offersUnread() bool {
-	if reflect.PointerTo(f.rowType()).Implements(reflect.TypeFor[unreadReviewer]()) {
+	hasRowType := f.typ != nil // The tables of a sweep have none.
+	if hasRowType && reflect.PointerTo(f.rowType()).Implements(reflect.TypeFor[unreadReviewer]()) {
 		return true
 	}
 	return slices.ContainsFunc(f.columns, func(c *field) bool { return c.tag.Get("offers_unread") == "yes" })
