@@ -107,7 +107,7 @@ const (
 	winding = 1.45
 	// plain is for a test that many factors could pass by chance.
 	plain = 1.15
-	// straight is for kilometres that are read as miles, since roads can wind by that factor.
+	// straight is for kilometres that are read as miles: a few roads can all wind by that factor.
 	straight = 1.03
 )
 
@@ -161,11 +161,11 @@ func (u Unit) Is(size float64) bool { return math.Abs(size-u.Size) < u.Size/1000
 // Mistaken tests lengths that have been converted to metres. If they fit the lines only by the
 // factor between two units, it returns the unit that was meant, and the one that was read.
 func (spans Spans) Mistaken() (meant, read Unit, isMistaken bool) {
-	const fewest = 3
+	const fewest, many = 3, 8
 	for _, read := range lengthUnits() {
 		for _, meant := range lengthUnits() {
 			greatest := plain
-			if meant.Name == "km" && read.Name == "mi" {
+			if meant.Name == "km" && read.Name == "mi" && len(spans) < many {
 				greatest = straight
 			}
 			if meant != read && spans.fit(meant.Size/read.Size, greatest, fewest) {

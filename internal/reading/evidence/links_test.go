@@ -15,7 +15,7 @@ func TestAFewLimitsInMilesPutTheUnitOfSpeedsInDoubt(t *testing.T) {
 	}
 }
 
-func TestWindingRoadsAreNotTakenForKilometresReadAsMiles(t *testing.T) {
+func TestAFewWindingRoadsAreNotTakenForKilometresReadAsMiles(t *testing.T) {
 	for stated, want := range map[float64]bool{1609: true, 1630: true, 1700: false, 1300: false} {
 		if _, _, got := slices.Repeat(Spans{{stated, 1000}}, 4).Mistaken(); got != want {
 			t.Errorf("%g m for 1,000 m: got %t", stated, got)
