@@ -122,7 +122,7 @@ func readWKT(text string) (d Definition, ok bool) {
 		Datum:             system.find("DATUM", "ENSEMBLE").word(0),
 		SemiMajor:         shape.number(1) * shape.unit(1),
 		InverseFlattening: shape.number(2),
-		Meridian:          meridian.number(1) * inDegrees(meridian.unit(degree)),
+		Meridian:          mul(meridian.number(1), inDegrees(meridian.unit(degree))),
 		ToWGS84:           readShift(root),
 		Unit:              inDegrees(angular),
 	}

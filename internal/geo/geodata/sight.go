@@ -56,7 +56,7 @@ func (g *Grid) covers(s spot) bool {
 func (g *Grid) landmarks(yield func(sim.Vec) bool) {
 	const pieces = 16
 	along := func(first, side float64, cells, piece int) float64 {
-		return first + fp.Unfused(side*(float64(cells*piece)/pieces-0.5))
+		return first + fp.Unfused(side*(fp.Unfused(float64(cells*piece)/pieces)-0.5))
 	}
 	for i := range pieces + 1 {
 		for j := range pieces + 1 {
