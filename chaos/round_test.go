@@ -19,13 +19,3 @@ func TestRoundsOutlastTheirCoordinators(t *testing.T) {
 		t.Error("no coordinator took over")
 	}
 }
-
-// In this seed, a member states its floor before a cut at which it gets the earliest event.
-func TestTheFloorOfARoundCoversMigrations(t *testing.T) {
-	t.Parallel()
-	w := scene{settings: slowRounds}.world(86, newReferences())
-	w.run()
-	if w.wrong != "" {
-		t.Errorf("the simulation broke an invariant: %s", w.wrong)
-	}
-}

@@ -508,7 +508,6 @@ func (c *scheduler) reserve(i int) (waited time.Duration, ok bool) {
 	c.capture.wanted[i] = true
 	c.capture.wants++
 	c.rounds.preempted.Store(true)
-	c.grants.giveUpRound()
 	started := time.Now()
 	for c.ready.busy[i] || (c.capture.blocked && !c.over) {
 		c.sleep()

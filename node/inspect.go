@@ -39,8 +39,6 @@ func Contents(p *sim.Program, data []byte, yield func(Content)) error {
 			d.Bytes(8 * d.count(8))
 		case segmentPromise:
 			d.Bytes(10)
-		case segmentFloor, segmentEdge:
-			d.Bytes(8)
 		default:
 			d.fail("segment of kind %d", kind)
 		}

@@ -87,6 +87,3 @@ func (c *localRun) reportAll() {
 		c.finishSlice(r, new(r.endSlice()))
 	}
 }
-
-// giveUpRound implements grantSource. A round in one process waits for nothing outside.
-func (c *localRun) giveUpRound() {}

@@ -182,7 +182,6 @@ func (c *scheduler) Look(q Question) (a *Answer, err error) {
 	defer c.mu.Unlock()
 	c.ready.looking++
 	c.preempt()
-	c.grants.giveUpRound()
 	defer func() {
 		c.ready.looking--
 		c.changed()

@@ -28,7 +28,6 @@ func (c *scheduler) setHold(on bool) {
 	c.pacing.hold = on
 	if on {
 		c.preempt()
-		c.grants.giveUpRound()
 	}
 	c.changed()
 }

@@ -34,10 +34,8 @@ func (p *Part) Cut(t sim.Time) ([][]byte, error) {
 		return nil, fmt.Errorf("internal error: cut at %v, which could break a promise of %v", t, promised)
 	}
 	p.takeInboxes()
-	// Migrating entities take their events to members that may have stated a floor already.
-	p.cutting = t
-	p.exchanges.end = 0
-	p.exchanges.leastSent = min(p.exchanges.leastSent, t)
+	p.cutting, p.window.speculativeEnd = t, 0
+	// Migrating entities take their events to members that may have voted already.
 	p.polls.leastSent = min(p.polls.leastSent, t)
 	p.delays.beginCut()
 	if p.w.followDeal() {

@@ -29,7 +29,7 @@ type testCluster struct {
 	window  sim.Time
 	width   sim.Duration
 	reports int
-	// speculative, if not 0, is the width of windows in which the members speculate.
+	// speculative, if not 0, is the width of windows in which the only member speculates.
 	speculative sim.Duration
 	// sums is set if the members have an Adder.
 	sums bool
@@ -256,10 +256,6 @@ func (c *testCluster) step() bool {
 		}
 	default:
 		m := pick(len(c.parts))
-		if c.speculative > 0 && c.rand.Bernoulli(0.03) { // gives up a round
-			c.parts[m].Hold(true)
-			c.parts[m].Hold(false)
-		}
 		ran := c.parts[m].Turn()
 		if c.rand.Bernoulli(0.5) {
 			c.flush(m)

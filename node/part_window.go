@@ -21,6 +21,8 @@ const reportsPerWindow = 4
 type window struct {
 	// end is the end of the window, or 0 if there is none.
 	end sim.Time
+	// speculativeEnd replaces end for a window in which the member speculates.
+	speculativeEnd sim.Time
 	// coming is the next window, while it waits for frames; its Region is unused.
 	coming lbts.Grant
 	// stride is how far the regions advance between reports, within the window.
@@ -143,7 +145,7 @@ func (p *Part) aheadLimit() sim.Time { return p.window.end }
 // inWindow reports whether the member is sure to reach the end of its window without another grant,
 // so that the coordinator can wait for its reports.
 func (p *Part) inWindow() bool {
-	end := max(p.window.end, p.exchanges.end)
+	end := max(p.window.end, p.window.speculativeEnd)
 	return end > 0 && !p.pacing.hold && p.failure == nil && p.floor() < end
 }
 

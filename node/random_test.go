@@ -308,7 +308,11 @@ func (x *trial) inOneProcess(regions int, taken *memoryStore) ending {
 
 // inCluster is onMembers for a random number of members.
 func (x *trial) inCluster(regions int, taken *memoryStore) ending {
-	return x.onMembers(min(regions, oneOf(x.rand, 1, 2, 3, 4, 6, 8)), regions, taken)
+	members := min(regions, oneOf(x.rand, 1, 2, 3, 4, 6, 8))
+	if x.sync == lbts.Speculative && x.rand.Bernoulli(0.5) {
+		members = 1 // several never speculate
+	}
+	return x.onMembers(members, regions, taken)
 }
 
 // onMembers runs the model on a simulated cluster. After a long jump it rolls back, as a
@@ -322,11 +326,12 @@ func (x *trial) onMembers(members, regions int, taken *memoryStore) ending {
 		program := func() *sim.Program { return x.recipe.programIn(x.t, x.paging) }
 		sheets := x.drawSheets(members * (regions / members))
 		seed := x.rand.Uint64()
+		speculates := x.sync == lbts.Speculative && members == 1 && regions > 1
 		c.testCluster = newTestClusterWith(x.t, seed, members, regions/members, program, x.got, func(_ int, o *node.PartOptions) {
 			if o.Freedom = x.freedom; x.sums {
 				o.Adder = x.adder(members)
 			}
-			if o.Window = []int{-1, 1, 4, 64}[seed%4]; x.sync == lbts.Speculative {
+			if o.Window = []int{-1, 1, 4, 64}[seed%4]; speculates {
 				o.Window = -1
 			}
 			o.Checkpoints, o.ChainLimit, o.Hop, o.TurnEvents = true, chainLimit, hop, oneOf[uint64](x.rand, 1, 8, 100)
@@ -335,7 +340,7 @@ func (x *trial) onMembers(members, regions int, taken *memoryStore) ending {
 			}
 		})
 		c.sums = x.sums
-		if x.sync == lbts.Speculative && regions > 1 {
+		if speculates {
 			c.speculative = []sim.Duration{sim.Second / 3, sim.Hour}[seed%2]
 		}
 		if from != nil {

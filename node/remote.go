@@ -12,8 +12,8 @@ import (
 // members: it encodes one piece for each member. An event frame is a sequence of pieces, and a
 // piece is a sequence of segments. A segment holds the events, publications and writes from one
 // region to another, the entities that a region has spawned (births), the spawned entities that it
-// has removed (deaths), or its promise; or the floor or the edge of a member's round; or a ballot of
-// a poll, or the mark by which a poll counts the frame.
+// has removed (deaths), or its promise; or a ballot of a poll, or the mark by which a poll counts
+// the frame.
 //
 // Births let every member locate a spawned entity. Where only its viewers need that, they get its
 // address with its first publication instead. An ID can only be learned from a message or
@@ -26,8 +26,6 @@ const (
 	segmentBirths
 	segmentDeaths
 	segmentPromise
-	segmentFloor
-	segmentEdge
 	segmentAddresses
 	segmentMark
 	segmentBallot
@@ -102,8 +100,6 @@ type recipient interface {
 	inboxOf(i int) *outbox
 	// promised receives the promise of another member's region.
 	promised(region int, t sim.Time)
-	// stated receives the floor or the edge of another member's round.
-	stated(segment byte, t sim.Time)
 	// marked receives the mark of the frame, and balloted a vote or the result of a poll.
 	marked(mark uint8)
 	balloted(from int, b poll.Ballot) error
@@ -158,12 +154,6 @@ func (w *world) readSynchronization(d *reader, kind byte, from int, to recipient
 		}
 		if d.Err() == nil {
 			to.promised(region, t)
-		}
-	case segmentFloor, segmentEdge:
-		if t := sim.Time(d.Uint64()); t < 0 {
-			d.fail("a round at %v", t)
-		} else if d.Err() == nil {
-			to.stated(kind, t)
 		}
 	case segmentMark:
 		mark := d.Uint8()

@@ -26,13 +26,8 @@ type allowance struct {
 
 const leastSpeculated = 32
 
-// allowance returns limits that keep the log within the cache. With several members, a round costs
-// more than cache misses do, so the log may be larger. But the percentage is lower, since a member
-// learns of another member's edge late, and would run far ahead in vain.
+// allowance returns limits that keep the log within the cache.
 func (w *world) allowance() allowance {
-	if w.hasOtherMembers() {
-		return allowance{percent: 135, events: 1 << 14, bytes: 2 << 20}
-	}
 	return allowance{percent: 300, events: 768, bytes: 128 << 10}
 }
 

@@ -50,7 +50,7 @@ func newSpeculator(r *region, x *rounds) *speculator {
 		spareOut:     make([]*outbox, r.world.regions),
 	}
 	s.slowAt = -1
-	if w := r.world; !w.localSends && !w.large && !r.hasWatching && !w.hasOtherMembers() {
+	if w := r.world; !w.localSends && !w.large && !r.hasWatching {
 		s.unchecked = uint64(w.scenarioEntities)
 	}
 	postpone := func(*sim.Context, unsafe.Pointer, *sim.Message) { s.postpone() }

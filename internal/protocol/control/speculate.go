@@ -40,14 +40,14 @@ type synchronization struct {
 func (r *run) startSync() {
 	wanted, _ := lbts.ParseSync(r.job.Spec.Sync) // checked at submission
 	regions, nodes := len(r.job.Owner), len(r.members)
-	chooses := wanted == lbts.Auto && regions > 1 && nodes <= choice.MostSpeculating
+	chooses := wanted == lbts.Auto && regions > 1 && nodes == 1
 	for i := range r.members {
 		m := &r.members[i].status.Speculated
 		chooses = chooses && m.Promising
 		r.solver.Reserve(m.Reached)
 	}
 	r.sync = synchronization{
-		speculative: wanted == lbts.Speculative && regions > 1,
+		speculative: wanted == lbts.Speculative && regions > 1 && nodes == 1,
 		chooser:     choice.Chooser{Costs: choice.Usual(0), Nodes: nodes, MostRegions: regions, MaySpeculate: chooses},
 		floor:       r.solver.Floor(),
 		before:      r.countsSince(choice.Period{}),
