@@ -1,6 +1,10 @@
 package node
 
-import "time"
+import (
+	"time"
+
+	"github.com/simnode/simnode/internal/base/parallel"
+)
 
 // costs tells the balancer which of a region's entities take the region's time. Events are timed
 // only if they are slow. If they are fast, a run can afford to find a hot spot by a series of new
@@ -11,6 +15,7 @@ type costs struct {
 	// on is set during a time slice that is timed, and isWorthwhile if the next one should be.
 	on, isWorthwhile bool
 	origin           time.Time
+	ledger           *parallel.Ledger
 	// slot is the receiver of the event that has run since started, or -1.
 	slot    int
 	started time.Duration
@@ -29,14 +34,15 @@ const (
 func (r *region) startTiming(origin time.Time) {
 	c := &r.costs
 	if c.isWorthwhile {
-		c.origin, c.slot = origin, -1
+		c.origin, c.ledger = origin, r.world.team.Ledger
+		c.slot = -1
 		c.on, r.needsSlowPath = true, true
 	}
 }
 
 // next adds the time of the last event to its slot, and starts to time an event for the given slot.
 func (c *costs) next(slot int) {
-	now := time.Since(c.origin)
+	now := c.ledger.Now(c.origin)
 	if c.slot >= 0 {
 		for len(c.seconds) <= c.slot {
 			c.seconds = append(c.seconds, 0)

@@ -5,7 +5,6 @@ import (
 	"os"
 	"time"
 
-	"github.com/simnode/simnode/internal/base/cputime"
 	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/sizing/footprint"
@@ -100,22 +99,19 @@ func (s *Sampler) try(ctx context.Context, l forecast.Layout, o Options, limit t
 	}
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	mark := cputime.Now()
 	err = c.execute(ctx, o)
-	wall, alone := cputime.Since(mark)
 	estimates, reached := o.Ledger.Close(0), c.progress().Now
 	events := c.w.eventCount() - from.events
 	if err != nil || reached <= from.image.At || events == 0 {
 		return nil
 	}
 	return &forecast.Trial{
-		Layout:    l,
-		After:     from.period,
-		Length:    reached.Sub(from.image.At),
-		Events:    events,
-		Cuts:      c.cuts,
-		Work:      estimates[0],
-		Computed:  estimates[len(estimates)-2],
-		Processor: float64(alone) / float64(max(wall, 1)),
+		Layout:   l,
+		After:    from.period,
+		Length:   reached.Sub(from.image.At),
+		Events:   events,
+		Cuts:     c.cuts,
+		Work:     estimates[0],
+		Computed: estimates[len(estimates)-2],
 	}
 }

@@ -106,7 +106,7 @@ func (c *scheduler) runSlice(i int, bound sim.Time) {
 		c.wakeSleepers()
 	}()
 
-	start := time.Since(c.slices.origin)
+	start := ledger.Now(c.slices.origin)
 	eventsBefore, busyBefore := r.events, r.load.busy
 	r.queue.FollowEvents(c.w.widensDays() || speculates)
 	if c.w.tolls != nil {
@@ -122,7 +122,7 @@ func (c *scheduler) runSlice(i int, bound sim.Time) {
 		r.view.advance(r.now)
 	}
 	if c.slices.fixedBudget == 0 {
-		r.load.lastSlice = time.Since(c.slices.origin) - start
+		r.load.lastSlice = ledger.Now(c.slices.origin) - start
 		r.load.busy += r.load.lastSlice
 	}
 	if c.countsRounds {

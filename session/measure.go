@@ -46,7 +46,9 @@ func (r *local) performMeasured(ctx context.Context, w *workspace) (_ *summary.S
 	began := cputime.Now()
 	s, err := r.perform(ctx, w)
 	if err == nil {
-		s.Scaling = scalingOf(w.ledger.Close(collectorTime() - collected))
+		// The runtime counts the collector's waits for a processor too.
+		others := max(cputime.Used(began)-w.ledger.Now(time.Time{}), 0)
+		s.Scaling = scalingOf(w.ledger.Close(min(collectorTime()-collected, others)))
 		s.Scaling.ProcessorShare, s.Scaling.Slowed = cputime.Slowed(cputime.Since(began))
 	}
 	return s, err

@@ -15,7 +15,7 @@ type Scaling struct {
 	Total  StageTimes   `json:"total"`
 	// ProcessorShare is the share of the wall time for which the run had a processor.
 	ProcessorShare float64 `json:"processor_share"`
-	// Slowed is set if ProcessorShare is so low that the computed times are probably too long.
+	// Slowed is set if ProcessorShare is low. The times do not include the waits for a processor.
 	Slowed bool `json:"slowed,omitempty"`
 }
 
@@ -41,9 +41,9 @@ func (s *Scaling) print(b *bytes.Buffer) {
 	fmt.Fprintln(b, "  The times are for the whole command, without speculation. Regions add overhead, so measure")
 	fmt.Fprintln(b, "  speedup against a run with --regions 1, not against the one-core column.")
 	if s.Slowed {
-		fmt.Fprintf(b, "  The run had a processor for only %.0f %% of its time, so the times for many cores\n",
+		fmt.Fprintf(b, "  The run had a processor for only %.0f %% of its time. The waits are not counted,\n",
 			100*s.ProcessorShare)
-		fmt.Fprintln(b, "  can be several times too long. Measure again on an idle machine.")
+		fmt.Fprintln(b, "  but programs that share its caches or cores can still slow all stages.")
 	}
 }
 

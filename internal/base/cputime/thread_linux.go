@@ -14,3 +14,6 @@ func usedByThread() time.Duration {
 	}
 	return time.Duration(t.Nano())
 }
+
+// thread identifies the thread whose time usedByThread returns.
+func thread() int { return unix.Gettid() }

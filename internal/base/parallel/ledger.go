@@ -4,6 +4,8 @@ import (
 	"math"
 	"runtime"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/cputime"
 )
 
 // Stage is a kind of work in a run.
@@ -35,8 +37,8 @@ func (s Stage) String() string {
 const unlimited = math.MaxInt32
 
 // Ledger times a run that does one thing at a time, and estimates its time on more cores. All work
-// counts as serial, except the tasks of a Team and the time slices of a window. A Ledger is not
-// safe for concurrent use.
+// counts as serial, except the tasks of a Team and the time slices of a window. It counts
+// processor time, so other programs do not lengthen its times. It is not safe for concurrent use.
 type Ledger struct {
 	// estimates is ordered by the number of cores, from 1 to unlimited.
 	estimates []Estimate
@@ -45,10 +47,11 @@ type Ledger struct {
 	// neighbours is the argument of SetNeighbours.
 	neighbours [][]int
 	stage      Stage
+	clock      *cputime.Clock
 	// since is the time up to which work has been booked.
-	since time.Time
+	since time.Duration
 	// yielded is when endTask last yielded.
-	yielded time.Time
+	yielded time.Duration
 	// slices holds the total time of each region's time slices in the current window.
 	slices []time.Duration
 	// locked is the time spent under the scheduler's lock in the current window.
@@ -68,7 +71,7 @@ func (e *Estimate) Total() time.Duration { return sum(e.Times[:]) }
 // NewLedger starts a ledger in the stage Setup. The ledger estimates times for the given number of
 // cores, and for each smaller power of two.
 func NewLedger(cores int) *Ledger {
-	l := &Ledger{since: time.Now()}
+	l := &Ledger{clock: cputime.NewClock()}
 	for n := 1; n < cores; n *= 2 {
 		l.estimates = append(l.estimates, Estimate{Cores: n})
 	}
@@ -100,10 +103,21 @@ func (l *Ledger) Enter(stage Stage) (previous Stage) {
 	return previous
 }
 
-// lap returns the time that has not been booked yet.
-func (l *Ledger) lap() time.Duration {
-	took := time.Since(l.since)
-	l.since = l.since.Add(took)
+// Now reads the clock by which a task times its own work. Without a ledger, that is the wall time
+// since origin. Only the difference of two readings has a meaning.
+func (l *Ledger) Now(origin time.Time) time.Duration {
+	if l == nil {
+		return time.Since(origin)
+	}
+	return l.clock.Own()
+}
+
+// lap returns the time that has not been booked yet, of work that the caller has done itself.
+func (l *Ledger) lap() time.Duration { return l.lapUntil(l.clock.Own()) }
+
+func (l *Ledger) lapUntil(now time.Duration) time.Duration {
+	took := now - l.since
+	l.since = now
 	return took
 }
 
@@ -113,7 +127,7 @@ func (l *Ledger) lap() time.Duration {
 func (l *Ledger) endTask() time.Duration {
 	const yieldEvery = 5 * time.Millisecond
 	took := l.lap()
-	if l.since.Sub(l.yielded) > yieldEvery {
+	if l.since-l.yielded > yieldEvery {
 		runtime.Gosched()
 		l.lap()
 		l.yielded = l.since
@@ -122,11 +136,11 @@ func (l *Ledger) endTask() time.Duration {
 }
 
 func (l *Ledger) bookSerial() {
-	took := l.lap()
 	if l.stage == Scheduler {
-		l.locked += took
+		l.locked += l.lap()
 		return
 	}
+	took := l.lapUntil(l.clock.Shared())
 	for i := range l.estimates {
 		l.estimates[i].Times[l.stage] += took
 	}

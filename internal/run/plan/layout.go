@@ -71,7 +71,7 @@ func (p *Plan) EngineOptions(scaling int) (o node.Options, err error) {
 		o.Regions = p.Regions(scaling)
 		o.Workers = 1
 	}
-	if p.Spec.Workers == 0 {
+	if p.Spec.Workers == 0 && scaling == 0 {
 		o.FreeProcessors = new(cputime.Supply).Read
 	}
 	o.Trace = p.Traces()

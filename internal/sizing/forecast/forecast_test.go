@@ -210,13 +210,13 @@ func TestARunLikeItsTrialTakesWhatTheLedgerHasComputed(t *testing.T) {
 	p.Published, p.Observations = 1000, 1e6
 	p.Divisions = map[Layout]Division{l: {CutEvery: 10 * sim.Second}}
 	s := Sample{End: p.To, Periods: []Period{p}}
-	// The trial has a tenth of the run, and half of a processor.
-	trial := &Trial{Layout: l, Length: 1000 * sim.Second, Events: 1e6, Cuts: 100, Processor: 0.5}
+	// The trial has a tenth of the run.
+	trial := &Trial{Layout: l, Length: 1000 * sim.Second, Events: 1e6, Cuts: 100}
 	for stage, milliseconds := range map[parallel.Stage][2]time.Duration{
-		parallel.Events:    {6000, 400},
-		parallel.Scheduler: {1000, 600},
-		parallel.Cuts:      {2000, 200},
-		parallel.Merging:   {640, 10},
+		parallel.Events:    {3000, 200},
+		parallel.Scheduler: {500, 300},
+		parallel.Cuts:      {1000, 100},
+		parallel.Merging:   {320, 5},
 	} {
 		trial.Work.Times[stage] = milliseconds[0] * time.Millisecond
 		trial.Computed.Times[stage] = milliseconds[1] * time.Millisecond

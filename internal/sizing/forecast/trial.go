@@ -17,12 +17,10 @@ type Trial struct {
 	Length sim.Duration
 	Events uint64
 	Cuts   int
-	// Work holds the wall times on one core.
+	// Work holds the times on one core.
 	Work parallel.Estimate
 	// Computed holds the times on the layout's workers.
 	Computed parallel.Estimate
-	// Processor is the share of the wall time in which the trial has had a processor.
-	Processor float64
 }
 
 // longestSlice is the highest cost attributed to a time slice. Any time beyond this limit is
@@ -98,7 +96,7 @@ func (t *Trial) seconds(e parallel.Estimate, stages []parallel.Stage) float64 {
 	for _, stage := range stages {
 		sum += e.Times[stage]
 	}
-	return each(t.Processor, sum)
+	return sum.Seconds()
 }
 
 // per returns the cost of each of n things, given their total time in seconds. The result is never
