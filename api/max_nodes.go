@@ -23,5 +23,8 @@ func leastNodes(j *control.Job) int {
 	if j.Spec.Sweep {
 		return max(j.Spec.Nodes, 1)
 	}
+	if j.KeepsToOneNode() {
+		return 1
+	}
 	return max(min(max(j.Spec.Nodes, j.Team.Fits), j.RegionLimit()), 1)
 }

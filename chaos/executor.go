@@ -347,10 +347,6 @@ func (e *executor) Receive(from int, n uint64, data []byte) error {
 	s := e.current("receive events")
 	s.truth.received(s, from, n, data)
 	err := s.part.Receive(from, n, e.w.mutant.promised(data))
-	if s.rounds {
-		s.woken = true // as the end of a round may have done by wall time
-		e.w.truth.checkRegions(s)
-	}
 	s.startSlices()
 	s.wakeIfAsked()
 	return err

@@ -41,8 +41,6 @@ func hardScenes() map[string]scene {
 	}
 	speculative := func(_ *stream, s *settings) { s.synchronization = lbts.Speculative }
 	return map[string]scene{
-		"the edge of a round is too late":                 {settings: slowRounds},
-		"the floor of a round is too late":                {settings: speculative},
 		"rounds pass the end of their window":             {settings: speculative},
 		"a takeover forgets what rounds have committed":   {settings: slowRounds, plan: stopped},
 		"a takeover leaves the rounds running":            {settings: slowRounds, plan: stopped},

@@ -103,6 +103,8 @@ type settings struct {
 	refusedAfter float64
 	// synchronization applies to all jobs.
 	synchronization lbts.Sync
+	// areLarge is set if all jobs say that their state does not fit into one node.
+	areLarge bool
 	// relays is zero unless the members are grouped.
 	relays nodeloop.Relays
 
@@ -204,6 +206,8 @@ func drawSettings(seed uint64) *settings {
 	s.window = pick(newStream(seed, streamWindows), -1, 0, 0, 1, 2, 8)
 	s.drawFreedom(newStream(seed, streamFreedom))
 	s.synchronization = [8]lbts.Sync{5: lbts.Speculative, 7: lbts.Auto}[seed%8]
+	s.areLarge = seed%32 == 5
+	s.config.Stint = time.Duration(1+seed/8%4) * 100 * time.Millisecond
 	s.drawApart(newStream(seed, streamApart))
 	s.sums = seed%sumShare == 1
 	if seed%relayShare == 0 {

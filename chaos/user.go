@@ -140,7 +140,7 @@ func (u *user) submit(x *wanted) {
 	x.job = ""
 	x.submitKey = u.ask(control.Command{Submit: &control.Submit{
 		Name: "chaos", Bundle: stored.Hash(x.spec.bundle()), Pace: x.pace, Apart: x.apart,
-		User: x.owner, Team: team.Request{MaxNodes: x.maxNodes, Study: x.study}, Closing: x.sequel == extends,
+		User: x.owner, Team: team.Request{MaxNodes: x.maxNodes, Study: x.study, IsLarge: u.w.settings.areLarge}, Closing: x.sequel == extends,
 		Spec: control.Spec{
 			Values: setting.Values{
 				End: endText(x.earlyEnd), Balance: x.balance, Sync: u.w.settings.synchronization.String(),

@@ -52,11 +52,6 @@ func (s Speculation) Since(o Speculation) Speculation {
 	return Speculation{s.Rounds - o.Rounds, s.Kept - o.Kept, s.Undone - o.Undone}
 }
 
-// Beside returns the counts of two members that have taken part in the same rounds.
-func (s Speculation) Beside(o Speculation) Speculation {
-	return Speculation{max(s.Rounds, o.Rounds), s.Kept + o.Kept, s.Undone + o.Undone}
-}
-
 // mostUndone is the highest ratio of undone to kept events at which speculation still pays.
 const mostUndone = 4
 

@@ -283,7 +283,7 @@ func (a *Assembly) readSummary(from int, d *reader) {
 	o.Balanced.Moved += int(d.Uint64())
 	o.Balanced.MostMoved += int(d.Uint64())
 	o.Balanced.LongestPause = max(o.Balanced.LongestPause, time.Duration(d.Uint64()))
-	o.Speculation = o.Speculation.Beside(lbts.Speculation{Rounds: d.Uint64(), Kept: d.Uint64(), Undone: d.Uint64()})
+	o.Speculation = o.Speculation.Plus(lbts.Speculation{Rounds: d.Uint64(), Kept: d.Uint64(), Undone: d.Uint64()})
 	o.Speculative = d.Uint8() != 0 || o.Speculative
 	if d.Uint8() != 0 {
 		a.prog.WatchedDraws().Note()

@@ -35,7 +35,13 @@ func (p *Part) Speculated() control.Speculated {
 	if p.pacing.hold {
 		reached = max(reached, p.ranAheadTo, slices.Max(p.bounds), slices.Max(p.promises.made))
 	}
-	return control.Speculated{Counts: p.speculation, Reached: reached, Promising: choice.MaySpeculate(p.w.prog)}
+	s := control.Speculated{Counts: p.speculation, Reached: reached, Promising: choice.MaySpeculate(p.w.prog)}
+	if s.Promising && p.w.regions > 1 {
+		s.Lookahead = p.w.apart
+	} else if s.Promising {
+		s.Lookahead = p.w.lookahead
+	}
+	return s
 }
 
 // inRounds implements grantSource.

@@ -177,7 +177,11 @@ func (n *nodes) spec() control.Spec {
 	p := n.w.plan
 	spec := p.Spec
 	spec.Checkpoints = n.w.policy.Job()
-	spec.Workers = (cmp.Or(spec.Workers, limits.Processors()) + spec.Nodes - 1) / spec.Nodes
+	spec.Workers = cmp.Or(spec.Workers, limits.Processors())
+	if job := (control.Job{Spec: spec, Pace: p.Pace, Apart: control.ApartOf(p.Program)}); job.KeepsToOneNode() {
+		return spec // the other nodes leave it their cores
+	}
+	spec.Workers = (spec.Workers + spec.Nodes - 1) / spec.Nodes
 	if spec.Regions == 0 && len(p.Program.Apart) == 0 && p.MostRegions() >= spec.Nodes {
 		spec.Regions = p.RegionsOn(spec.Nodes, spec.Workers)
 	}

@@ -9,10 +9,12 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/internal/server/crash"
+	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -139,6 +141,7 @@ func (c *check) ofRun(ctx context.Context, open func() (*plan.Plan, error)) chec
 		out.Job.Pace = p.Pace
 		out.Job.Apart = control.ApartOf(p.Program)
 		out.Job.Team.Study = studyOf(p, api.Submission{Bundle: p.Bundle, Spec: c.Spec})
+		out.Job.Team.IsLarge = !footprint.FitsAlone(p.Program, p.Spec.IsOn(setting.Paging))
 		out.MayStretch = p.Program.Declared().Stretch.Most() > 1
 		out.WantsGovernor = p.WantsGovernor()
 		out.TakesClosing = p.TakesClosing()

@@ -24,6 +24,7 @@ import (
 	"github.com/simnode/simnode/internal/server/internal/calls"
 	"github.com/simnode/simnode/internal/server/internal/replica"
 	"github.com/simnode/simnode/internal/sizing/choice"
+	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -133,11 +134,12 @@ var _ control.Executor = (*executor)(nil)
 
 // task is this member's part of one epoch of a job.
 type task struct {
-	job    *control.Job
-	me     int
-	ctx    context.Context
-	cancel context.CancelFunc
-	clock  jobClock
+	job      *control.Job
+	me       int
+	ctx      context.Context
+	cancel   context.CancelFunc
+	clock    jobClock
+	crowding crowding
 
 	// prepare sets plan, run, start, part and recording before the Prepared input is sent. The loop
 	// uses them only once ready is set.
@@ -182,6 +184,7 @@ func (e *executor) Prepare(job *control.Job, me int) {
 		e.Drop("another job is starting")
 	}
 	s := &task{job: job, me: me, fetched: newFetched(e.store.dir, job.Epoch, e.log)}
+	s.crowding.growth = footprint.NewGuard()
 	watched, leave := e.watches.of(job.ID).Include(crash.Blame(context.Background(), job))
 	defer leave()
 	s.ctx, s.cancel = context.WithCancel(watched)
@@ -371,7 +374,9 @@ func (e *executor) Speculated() control.Speculated {
 	if err != nil {
 		return control.Speculated{}
 	}
-	return s.part.Speculated()
+	speculated := s.part.Speculated()
+	speculated.Crowded = speculated.Promising && s.crowding.check(len(s.job.Members), footprint.Free)
+	return speculated
 }
 
 // Open implements control.Executor.

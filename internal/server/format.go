@@ -34,6 +34,7 @@ func dataFormat() stored.Format[string] {
 		func(string) error { return nil }, // in version 12 it keeps every job that has ended
 		func(string) error { return nil }, // in version 13 the bundles of ended jobs are files
 		func(string) error { return nil }, // in version 14 it can hold jobs that are computed again
+		func(string) error { return nil }, // in version 15 it can hold jobs that keep to one node
 	}}
 }
 

@@ -75,7 +75,8 @@ func (n *Node) outgrows(job *control.Job) bool {
 	nodes := min(2*len(job.Members), len(job.Takers(n.nodes.all())), job.RegionLimit())
 	nodes = min(nodes, cmp.Or(job.Team.MaxNodes, nodes), cmp.Or(limit, nodes))
 	isLeaving := job.Phase == control.Stopping || job.Phase == control.Suspending
-	if nodes <= len(job.Members) || isLeaving || n.config.Control.Disposable || n.exec.watches.leftBehind.Load() {
+	hasAllRanks := n.config.Control.Disposable && !job.KeepsToOneNode()
+	if nodes <= len(job.Members) || isLeaving || hasAllRanks || n.exec.watches.leftBehind.Load() {
 		return false
 	}
 	reason := fmt.Sprintf("%s %s on node %s, and now needs %d nodes", job.ID, ranOutOfMemory, n.Name(), nodes)
@@ -129,8 +130,11 @@ func (n *Node) openMemoryGuard() (guard *oom.Guard, died bool) {
 // memoryKey identifies a job across restarts of a node. Ranks may form a new cluster meanwhile. A job
 // that is resumed after a failure, or with more nodes, starts without deaths.
 func memoryKey(job *control.Job) string {
-	if rank.IsJob(job) {
+	if rank.IsJob(job) && job.Team.Fits == 0 {
 		return job.Key
+	}
+	if rank.IsJob(job) {
+		return fmt.Sprintf("%s/%d", job.Key, job.Team.Fits)
 	}
 	if job.Team.Resumed > 0 || job.Team.Fits > 0 {
 		return fmt.Sprintf("%s/%d/%d/%d", job.ID, job.Submitted, job.Team.Resumed, job.Team.Fits)

@@ -34,7 +34,7 @@ import (
 )
 
 // Protocol is the version of the protocol between nodes. Nodes with another version are refused.
-const Protocol = 25
+const Protocol = 26
 
 // Node is a node of a cluster. Its methods may be called from any goroutine.
 type Node struct {

@@ -64,11 +64,15 @@ func (b backend) Predict(job string) (start, end time.Time, from string) {
 	return start, end, from
 }
 
-// WhyNoMoreNodes says why a run leaves nodes idle, if that is because they do not pay.
+// WhyNoMoreNodes says why a run leaves nodes idle, if that is because they do not pay. It also says
+// why a run does not speculate on one of them.
 func (b backend) WhyNoMoreNodes(id string) string {
 	job := b.machine.state.Load().Job(id)
-	if job == nil || job.Phase != control.Running || job.Team.MaxNodes > 0 || job.Team.Pays.Nodes == 0 {
+	if job == nil || job.Phase != control.Running {
 		return ""
+	}
+	if note := job.OneNodeNote(); note != "" || job.Team.MaxNodes > 0 || job.Team.Pays.Nodes == 0 {
+		return note
 	}
 	all := b.outlook()
 	c := all.claims[job.ID]

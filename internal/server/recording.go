@@ -484,10 +484,13 @@ func (r *recording) summarise(out *node.Outcome, origin provenance) (*summary.Su
 		out.Spent[m].Node = job.Members[m]
 		out.Spent[m].Recording += max(r.backlogs.Elapsed(), r.working.Elapsed()/each)
 	}
-	plan := *r.task.plan
+	plan, warned := *r.task.plan, *r.task.plan.Scenario
 	if untied := control.Untied(job.Lacking); untied != "" {
-		warned := *plan.Scenario
 		warned.Warnings = append(slices.Clip(warned.Warnings), warning.Mark(warning.Speed, "apart", "apart: "+untied))
+		plan.Scenario = &warned
+	}
+	if note := cmp.Or(r.job(job.ID), job).OneNodeNote(); note != "" { // it may have changed in this epoch
+		warned.Warnings = append(slices.Clip(warned.Warnings), warning.Mark(warning.Speed, "", note))
 		plan.Scenario = &warned
 	}
 	run := summary.Run{Path: r.dir, Regions: len(job.Owner), Workers: r.workersOf(job), Recorder: r.recorder, Outcome: out, Wall: out.Elapsed}

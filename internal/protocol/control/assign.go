@@ -71,7 +71,7 @@ func (j *Job) RegionLimit() int {
 // regionsFor returns the number of regions that the job should have on the given nodes, at most
 // RegionLimit. Unless the user has fixed the number, each of the slowest workers adds two regions
 // and each faster one up to eight, so that shares can be proportional to capacities. Many
-// ghosts lower that number.
+// ghosts lower that number, and so does speculation, in which no worker waits for a bound.
 func (j *Job) regionsFor(nodes []Node) int {
 	slowest, regions := math.Inf(1), 0
 	for _, n := range nodes {
@@ -81,6 +81,9 @@ func (j *Job) regionsFor(nodes []Node) int {
 	for _, n := range nodes {
 		regions += int(math.Round(choice.RegionsPerWorker * j.workersAt(n) * min(n.speed()/slowest, 4)))
 		workers += j.workersAt(n)
+	}
+	if j.KeepsToOneNode() {
+		regions = int(workers)
 	}
 	if len(nodes) > 0 && len(j.Apart) == 0 {
 		regions = choice.LimitByGhosts(regions, j.WithinGhosts, len(nodes), int(workers))
@@ -93,7 +96,7 @@ func (j *Job) regionsFor(nodes []Node) int {
 // region more would need half as much memory again.
 func (j *Job) regionsAfterLoss(nodes []Node) int {
 	hasTooMany := j.MostRegions > 0 && len(j.Owner) > j.MostRegions // after a correction
-	if hasTooMany || (j.Map() == nil && len(j.Owner)%len(nodes) != 0) {
+	if hasTooMany || j.KeepsToOneNode() || (j.Map() == nil && len(j.Owner)%len(nodes) != 0) {
 		return j.regionsFor(nodes)
 	}
 	return max(len(j.Owner), j.regionsFor(nodes))

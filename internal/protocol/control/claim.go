@@ -136,7 +136,7 @@ func (j *Job) mostNodes(nodes []Node, pays team.Allowance) int {
 	switch {
 	case j.Spec.Sweep:
 		return min(most, cmp.Or(j.Team.Need, most))
-	case j.RegionLimit() == 1:
+	case j.RegionLimit() == 1 || j.KeepsToOneNode():
 		return 1
 	}
 	needed, _ := j.withLabels(nodes, nil)

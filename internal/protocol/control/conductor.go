@@ -42,6 +42,7 @@ func (c *conductor) tick() {
 		c.watch()
 		c.run.keepPace(c.clock.wall)
 		c.observeLoad()
+		c.assessNodes()
 	}
 	if job := c.state.Job(c.id); job != nil && job.Active() && c.haveGossip {
 		c.keepAccount(job)

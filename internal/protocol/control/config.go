@@ -57,6 +57,9 @@ type Config struct {
 	// them all. The wait is halved if a member is draining, and grows if the joining nodes were
 	// lost repeatedly. The default is 1 s.
 	GatherFor time.Duration
+	// Stint is the least time over which the coordinator judges whether a job's lookaheads hold enough
+	// work for several nodes. The default is 10 s.
+	Stint time.Duration
 	// MostRecoveries is the number of recoveries allowed without a new checkpoint in between, not
 	// counting those caused by damaged copies. The next loss suspends the job, or fails it if it
 	// has no checkpoint. The default is 10.
@@ -89,6 +92,7 @@ func (c Config) withDefaults() Config {
 	c.ArchiveAfter = orDefault(c.ArchiveAfter, 5*time.Second)
 	c.UnableWait = orDefault(c.UnableWait, 2*time.Minute)
 	c.GatherFor = orDefault(c.GatherFor, time.Second)
+	c.Stint = orDefault(c.Stint, 10*time.Second)
 	c.PauseLimit = orDefault(c.PauseLimit, time.Minute)
 	c.MostRecoveries = orDefault(c.MostRecoveries, 10)
 	return c

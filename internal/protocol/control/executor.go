@@ -34,10 +34,10 @@ type Executor interface {
 	// Open replaces the window. Until its regions reach the end, the member may delay its reports.
 	// An end of 0 closes the window, and so does a cut.
 	Open(end sim.Time, needs []lbts.Need) error
-	// Speculate lets the member take part in rounds up to the time end. Passing 0 closes the
+	// Speculate lets the only member of a job speculate up to the time end. Passing 0 closes the
 	// window. A cut also closes the window.
 	Speculate(end sim.Time)
-	// Speculated describes the rounds so far.
+	// Speculated describes the speculation so far.
 	Speculated() Speculated
 	// Release lets Collect return the deferred observations before the floor, and says which of
 	// them may be summed. grid is the recorder's Deferred.Grid. While the executor is held, it defers

@@ -30,6 +30,7 @@ func logFormat() stored.Format[stored.Document] {
 		markBefore12, // version 12 keeps every job that has ended
 		markBefore13, // version 13 drops the bundles of ended jobs, and moves their dates
 		func(stored.Document) error { return nil }, // version 14 adds jobs that are computed again
+		func(stored.Document) error { return nil }, // version 15 adds jobs that keep to one node
 	}}
 }
 

@@ -25,7 +25,7 @@ func TestInputsSurviveTheLogAndASnapshot(t *testing.T) {
 	s := submitted(t, nil)
 	for _, key := range []string{"first", "repeat"} {
 		data, err := MarshalCommand(Command{Key: key, Take: &Take{"job-1", gate.Change{Participant: "p", Inputs: []sim.Input{in}, Next: 2, Bound: 9}}})
-		if err != nil || !strings.HasPrefix(string(data), "format 14\n") {
+		if err != nil || !strings.HasPrefix(string(data), "format 15\n") {
 			t.Fatalf("%s, %v", data, err)
 		}
 		cmd, err := UnmarshalCommand(data)

@@ -58,7 +58,7 @@ type (
 		Cut   uint64
 		End   sim.Time
 		Needs []lbts.Need
-		// Speculative is set if the members advance in rounds instead.
+		// Speculative is set if the job's only member speculates instead.
 		Speculative bool
 	}
 	// Release asks for the observations before Floor that the member has deferred.

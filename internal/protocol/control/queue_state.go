@@ -44,6 +44,7 @@ func sameClaims(a, b *State) bool {
 		sameStanding := x.ID == y.ID && x.Phase == y.Phase && x.Away == y.Away && x.Deferred == y.Deferred
 		sameNodes := x.Epoch == y.Epoch && x.Team.Need == y.Team.Need && slices.Equal(x.Team.Nodes, y.Team.Nodes)
 		sameNodes = sameNodes && x.Cause == y.Cause && slices.Equal(x.Programs, y.Programs)
+		sameNodes = sameNodes && x.KeepsToOneNode() == y.KeepsToOneNode()
 		return sameStanding && sameNodes && x.Team.Account == y.Team.Account && x.Pace == y.Pace
 	}
 	if a == nil || b == nil {

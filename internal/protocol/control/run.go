@@ -89,6 +89,7 @@ type run struct {
 	due     []int
 	windows windows
 	sync    synchronization
+	stint   stint
 
 	// floorSent is the last floor sent to the recorder.
 	floorSent sim.Time
@@ -136,10 +137,6 @@ type member struct {
 	lastKind byte
 	// pinged is when the member was last pinged.
 	pinged time.Duration
-	// roundTrip is the shortest time in which the member has answered a Ping.
-	roundTrip time.Duration
-	// pongs counts those answers.
-	pongs int
 	// silenceWarned is set after the warning about the member's current silence.
 	silenceWarned bool
 	// busy is the activity from the member's last Pong.
@@ -228,7 +225,6 @@ func (c *conductor) handleMessage(h Heard) {
 	}
 	if pong, ok := h.Message.(*Pong); ok {
 		m.busy = pong.Busy
-		c.timePong(i)
 		return
 	}
 	if head.Term != c.term {
@@ -541,9 +537,6 @@ func (c *conductor) startSolver() {
 	r.startSync()
 	r.checkpoints.closing = c.cfg.Closing || r.job.Closing
 	r.checkpoints.atStop = !c.cfg.Disposable && len(r.job.Spec.Participants) == 0
-	for i := range r.members {
-		c.probeLink(i)
-	}
 	// A later checkpoint must not precede what is already recorded, so the pace must not cap the
 	// run before the recorder's floor. Nor before the last cut, which can lie beyond all grants.
 	least := max(r.maxGranted(), r.cutAt, r.members[r.job.Recorder].frozen.Floor)

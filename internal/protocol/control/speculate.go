@@ -1,25 +1,26 @@
 package control
 
 import (
-	"time"
-
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
 
-// This file measures a job for a choice.Chooser, which decides whether the job's windows are
-// speculative. The members run the rounds among themselves, and report only what they have
-// committed.
+// This file measures a job with one member for a choice.Chooser, which decides whether the job's
+// windows are speculative. The member reports only what it has committed.
 
-// Speculated describes the rounds of a member in this epoch.
+// Speculated describes the speculation of a member in this epoch.
 type Speculated struct {
 	Counts lbts.Speculation
-	// Reached is the time up to which rounds have committed anything or, once the member is held, up
-	// to which its windows have let it run. It may exceed all grants.
+	// Reached is the time up to which speculation has committed anything or, once the member is held,
+	// up to which its windows have let it run. It may exceed all grants.
 	Reached sim.Time
 	// Promising is set if the model allows speculation, and may gain from it.
 	Promising bool
+	// Lookahead is the least between two regions, or else the model's. It is 0 unless Promising is set.
+	Lookahead sim.Duration
+	// Crowded is set if the member's node could not hold the state of the other members too.
+	Crowded bool
 }
 
 // speculativeWindows is the least number of speculative windows in a run.
@@ -39,16 +40,15 @@ type synchronization struct {
 // startSync makes the first choice, once the solver has started.
 func (r *run) startSync() {
 	wanted, _ := lbts.ParseSync(r.job.Spec.Sync) // checked at submission
-	regions, nodes := len(r.job.Owner), len(r.members)
-	chooses := wanted == lbts.Auto && regions > 1 && nodes == 1
 	for i := range r.members {
-		m := &r.members[i].status.Speculated
-		chooses = chooses && m.Promising
-		r.solver.Reserve(m.Reached)
+		r.solver.Reserve(r.members[i].status.Speculated.Reached)
 	}
+	regions, m := len(r.job.Owner), &r.members[0]
+	isPossible := regions > 1 && len(r.members) == 1
+	chooses := isPossible && wanted == lbts.Auto && m.status.Speculated.Promising
 	r.sync = synchronization{
-		speculative: wanted == lbts.Speculative && regions > 1 && nodes == 1,
-		chooser:     choice.Chooser{Costs: choice.Usual(0), Nodes: nodes, MostRegions: regions, MaySpeculate: chooses},
+		speculative: isPossible && wanted == lbts.Speculative,
+		chooser:     choice.Chooser{Costs: choice.Usual(0), Workers: m.workers, MostRegions: regions, MaySpeculate: chooses},
 		floor:       r.solver.Floor(),
 		before:      r.countsSince(choice.Period{}),
 	}
@@ -59,7 +59,7 @@ func (r *run) countsSince(before choice.Period) (p choice.Period) {
 	for i := range r.members {
 		status := &r.members[i].status
 		p.AllEvents += status.Events
-		p.Speculation = p.Speculation.Beside(status.Speculated.Counts)
+		p.Speculation = p.Speculation.Plus(status.Speculated.Counts)
 		for _, region := range status.Counters {
 			p.Busy += region.Busy
 		}
@@ -70,36 +70,13 @@ func (r *run) countsSince(before choice.Period) (p choice.Period) {
 	return p
 }
 
-// linkProbes is the number of pings that measure a link. Only the fastest answer is used, since
-// slower answers include time spent waiting for a busy member.
-const linkProbes = 32
-
-// probeLink pings member i if the choice still needs a measurement of its link.
-func (c *conductor) probeLink(i int) {
-	if m := &c.run.members[i]; c.run.sync.chooser.MaySpeculate && m.pongs < linkProbes {
-		m.pinged = c.clock.now
-		c.send(i, &Ping{c.header()})
-	}
-}
-
-// timePong notes that member i has answered its last Ping.
-func (c *conductor) timePong(i int) {
-	m := &c.run.members[i]
-	if took := c.clock.now - m.pinged; m.pongs == 0 || took < m.roundTrip {
-		m.roundTrip = took
-	}
-	m.pongs++
-	c.probeLink(i)
-}
-
-// roundTrip returns the round trip of the slowest link that has been measured.
-func (r *run) roundTrip() (longest time.Duration) {
-	for i := range r.members {
-		if m := &r.members[i]; m.pongs >= linkProbes {
-			longest = max(longest, m.roundTrip)
-		}
-	}
-	return longest
+// periodSince is countsSince for a review of so much simulated time. Members do not count windows, so
+// the events are taken to be spread evenly.
+func (r *run) periodSince(before choice.Period, covered sim.Duration) choice.Period {
+	p := r.countsSince(before)
+	lookaheads := covered / max(r.members[0].status.Speculated.Lookahead, 1)
+	p.Windows = min(uint64(lookaheads), max(p.Events, 1))
+	return p
 }
 
 // reviewSync reviews the choice if enough events have run since the last review. It reports whether
@@ -110,15 +87,11 @@ func (r *run) reviewSync() bool {
 	if !s.chooser.MaySpeculate || floor <= s.floor {
 		return false
 	}
-	p := r.countsSince(s.before)
+	p := r.periodSince(s.before, floor.Sub(s.floor))
 	p.Layout = choice.Layout{Regions: len(r.job.Owner), Speculative: s.speculative}
-	// Members do not count windows, so the events are taken to be spread evenly.
-	lookaheads := floor.Sub(s.floor) / max(r.solver.Lookahead(0), 1)
-	p.Windows = min(uint64(lookaheads), max(p.Events, 1))
 	if !s.chooser.HasEvidence(p) {
 		return false
 	}
-	s.chooser.Costs.SetRoundTrip(r.roundTrip())
 	s.speculative = s.chooser.Review(p).Speculative
 	s.floor = floor
 	s.before = r.countsSince(choice.Period{})

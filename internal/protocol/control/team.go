@@ -90,6 +90,8 @@ func (s *State) applyTeam(cmd *Command) (job string, err error) {
 		return c.MoveCopy.Job, s.moveCopy(c.MoveCopy)
 	case c.Outgrow != nil:
 		return c.Outgrow.Job, s.outgrow(c.Outgrow)
+	case c.Assess != nil:
+		return c.Assess.Job, s.assess(c.Assess)
 	case c.Charge != nil:
 		return c.Charge.Job, s.charge(c.Charge, cmd.At)
 	case c.Swept != nil:

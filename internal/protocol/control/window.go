@@ -102,7 +102,7 @@ func (c *conductor) moveWindow() {
 	c.counts.Messages += uint64(len(r.members))
 	for i := range r.members {
 		m := &Window{Header: c.header(), Cut: r.cut, End: end, Speculative: r.sync.speculative}
-		for region := r.first[i]; region < r.first[i+1] && !m.Speculative; region++ {
+		for region := r.first[i]; region < r.first[i+1]; region++ {
 			m.Needs = r.solver.Needs(region, end, m.Needs)
 		}
 		m.Needs = r.lastOfEachMember(m.Needs)

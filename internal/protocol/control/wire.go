@@ -214,7 +214,7 @@ func appendAsides(dst []byte, a *Asides) []byte {
 	s := &a.Speculated
 	if bits&asideSpeculated != 0 {
 		dst = number(number(number(dst, s.Counts.Rounds), s.Counts.Kept), s.Counts.Undone)
-		dst = flag(appendTime(dst, s.Reached), s.Promising)
+		dst = flag(appendDuration(flag(appendTime(dst, s.Reached), s.Promising), s.Lookahead), s.Crowded)
 	}
 	if bits&asideDeferred != 0 {
 		dst = appendDeferred(dst, a.Deferred, a.Labels)
@@ -451,7 +451,8 @@ func (r *reader) asides() Asides {
 	}
 	if bits&asideSpeculated != 0 {
 		counts := lbts.Speculation{Rounds: r.number("rounds"), Kept: r.number("kept"), Undone: r.number("undone")}
-		if a.Speculated = (Speculated{counts, r.time("reached"), r.flag("promising")}); a.Speculated == (Speculated{}) {
+		a.Speculated = Speculated{counts, r.time("reached"), r.flag("promising"), r.duration("lookahead"), r.flag("crowded")}
+		if a.Speculated == (Speculated{}) {
 			r.fail("speculation without content")
 		}
 	}

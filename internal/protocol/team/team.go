@@ -45,6 +45,8 @@ type Request struct {
 	MaxNodes int `json:"max_nodes,omitempty"`
 	// Study identifies the job's work, so that its time can be predicted.
 	Study Study `json:"study,omitzero"`
+	// IsLarge is set if the job's state is unlikely to fit into the memory of one node.
+	IsLarge bool `json:"large,omitempty"`
 }
 
 // Check validates a request whose job has at least so many nodes.
@@ -66,6 +68,8 @@ type Job struct {
 	Need int `json:"need,omitempty"`
 	// Fits is the least number of nodes since the job has run out of memory on fewer, or 0.
 	Fits int `json:"fits,omitempty"`
+	// IsSparse is set while the job's lookaheads hold too little work for several nodes.
+	IsSparse bool `json:"sparse,omitempty"`
 	// Passed lists the jobs that this one passed when it got its nodes. From a suspension on, it
 	// holds at most the one for which it has made way.
 	Passed []string `json:"passed,omitempty"`
@@ -119,6 +123,7 @@ type Command struct {
 	Need      *Need      `json:"need,omitempty"`
 	Swept     *Swept     `json:"swept,omitempty"`
 	Outgrow   *Outgrow   `json:"outgrow,omitempty"`
+	Assess    *Assess    `json:"assess,omitempty"`
 
 	KeepEnded *KeepEnded `json:"keep_failed,omitempty"`
 	Expire    *Expire    `json:"expire,omitempty"`
@@ -151,6 +156,14 @@ type Outgrow struct {
 	Reason string `json:"reason"`
 }
 
+// Assess replaces Job.IsSparse by what an epoch has shown. It can set Job.IsLarge, but not clear it.
+type Assess struct {
+	Job      string `json:"job"`
+	Epoch    uint64 `json:"epoch"`
+	IsSparse bool   `json:"sparse,omitempty"`
+	IsLarge  bool   `json:"large,omitempty"`
+}
+
 // Swept sets Job.Swept.
 type Swept struct {
 	Job  string  `json:"job"`
@@ -180,6 +193,9 @@ func (c *Command) Check() error {
 		results = append(results, c.Need.check())
 	}
 	if c.Outgrow != nil {
+		results = append(results, nil)
+	}
+	if c.Assess != nil {
 		results = append(results, nil)
 	}
 	if c.Swept != nil {

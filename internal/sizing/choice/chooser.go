@@ -11,24 +11,17 @@ import (
 // machine, so the decision is based on wall time.
 
 const (
-	// LeastEvidence is the minimum number of events that a review in one process needs.
+	// LeastEvidence is the minimum number of events that a review needs.
 	LeastEvidence = 4096
 	// slowEvidence is the time after which one region is reviewed with fewer events.
 	slowEvidence = 100 * time.Millisecond
 	// SmallSize is the Period.Size below which one region tries speculation only for slow events.
 	SmallSize = 256
-	// leastNodeEvents replaces LeastEvidence on nodes, where each event may cost an exchange.
-	leastNodeEvents = 256
-	// leastNodeWaits is the number of windows or rounds that a review on nodes needs. Members
-	// report at different moments, which would distort the counts of a shorter period.
-	leastNodeWaits = 64
 	// retryEvents is the number of events, for each unit of Period.Size, after which one process
 	// tries speculation again. It doubles with each try.
 	retryEvents = 128
 	// mostTries limits the growth of the pause between tries.
 	mostTries = 10
-	// Nodes try speculation if their waiting time exceeds waitsPerWork times their working time.
-	waitsPerWork = 4
 	// Saving states may always take 1/savingShare of the time for which regions are busy. The
 	// fraction is small because Costs.Copy is several times too low for states outside the cache.
 	savingShare = 32
@@ -63,8 +56,6 @@ const (
 // Chooser reviews the periods of one run.
 type Chooser struct {
 	Costs Costs
-	// Nodes is the number of a job's members, or 0 in one process.
-	Nodes int
 	// Workers is the number of workers in one process.
 	Workers int
 	// MostRegions is the largest number of regions.
@@ -129,15 +120,7 @@ type Verdict struct {
 
 // HasEvidence reports whether a period is long enough for Review.
 func (c *Chooser) HasEvidence(p Period) bool {
-	switch {
-	case p.Windows == 0:
-		return false
-	case c.Nodes == 0:
-		return p.Events+p.Windows >= LeastEvidence || (p.Regions == 1 && p.Busy >= slowEvidence)
-	case p.Speculative:
-		return p.Speculation.Rounds >= leastNodeWaits
-	}
-	return p.Events >= leastNodeEvents && p.Windows >= leastNodeWaits
+	return p.Windows > 0 && (p.Events+p.Windows >= LeastEvidence || (p.Regions == 1 && p.Busy >= slowEvidence))
 }
 
 // Review judges a period.
@@ -164,13 +147,8 @@ func (c *Chooser) Review(p Period) Verdict {
 	return v
 }
 
-// isSparse reports whether conservative regions would mostly wait: for each other, or for the links
-// between their nodes.
-func (c *Chooser) isSparse(p Period) bool {
-	work := time.Duration(p.shares()) * ShareTime / time.Duration(p.Windows)
-	waiting := time.Duration(c.Nodes) * c.Costs.Promises(c.Nodes-1)
-	return c.BestRegions(p.Work, p.Regions) == 1 || waitsPerWork*work < waiting
-}
+// isSparse reports whether conservative regions would mostly wait for each other.
+func (c *Chooser) isSparse(p Period) bool { return c.BestRegions(p.Work, p.Regions) == 1 }
 
 // reviewRegions judges the number of conservative regions.
 func (c *Chooser) reviewRegions(p Period) Verdict {
@@ -209,7 +187,7 @@ func (c *Chooser) hasShortWindows(p Period, isLenient bool) bool {
 	if isLenient {
 		most *= 2
 	}
-	hasFewWorkers := c.Nodes == 0 && c.Workers > 1 && c.Workers < manyWorkers
+	hasFewWorkers := c.Workers > 1 && c.Workers < manyWorkers
 	return p.AllowsPlainRounds && hasFewWorkers && p.shares()/max(p.Windows, 1) < most
 }
 
@@ -283,9 +261,6 @@ func (c *Chooser) timeAlone(p Period) time.Duration {
 func (c *Chooser) giveUp(p Period) {
 	pause := retryEvents * (p.Size + LeastEvidence) << c.tries
 	c.tries = min(c.tries+1, mostTries)
-	if c.Nodes > 0 {
-		pause = leastNodeEvents << (2 * c.tries)
-	}
 	c.retryAt = p.AllEvents + pause
 }
 

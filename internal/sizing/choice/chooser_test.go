@@ -15,23 +15,17 @@ func windowsOf(events uint64, each time.Duration) Period {
 	return Period{Layout: Layout{Regions: 2}, Work: work, AllEvents: work.Events}
 }
 
-func TestSpeculationFollowsTheWorkAndTheLatency(t *testing.T) {
+func TestSpeculationFollowsTheWork(t *testing.T) {
 	for _, c := range []struct {
-		name    string
-		nodes   int
-		latency time.Duration
-		period  Period
-		want    bool
+		name   string
+		period Period
+		want   bool
 	}{
-		{"few events in one process", 0, 0, windowsOf(10, 0), true},
-		{"few events on nodes", 2, 0, windowsOf(10, 0), true},
-		{"slow events in one process", 0, 0, windowsOf(10, time.Millisecond), false},
-		{"slow events on nodes", 2, 0, windowsOf(10, time.Millisecond), false},
-		{"many events and a fast link", 2, 0, windowsOf(2000, 0), false},
-		{"many events and a slow link", 2, 10 * time.Millisecond, windowsOf(2000, 0), true},
-		{"enough events for a slow link", 2, 10 * time.Millisecond, windowsOf(20_000, 0), false},
+		{"few events", windowsOf(10, 0), true},
+		{"slow events", windowsOf(10, time.Millisecond), false},
+		{"many events", windowsOf(2000, 0), false},
 	} {
-		chooser := Chooser{Costs: Usual(c.latency), Nodes: c.nodes, MostRegions: 2, MaySpeculate: true}
+		chooser := Chooser{Costs: Usual(0), MostRegions: 2, MaySpeculate: true}
 		if got := chooser.Review(c.period); got.Layout != (Layout{2, c.want}) {
 			t.Errorf("%s: got %+v, want %+v", c.name, got, Layout{2, c.want})
 		}
@@ -63,20 +57,18 @@ func TestShortWindowsGetPlainRoundsOfOneRegionForEachWorker(t *testing.T) {
 }
 
 func TestSpeculationThatFailsIsSeldomTriedAgain(t *testing.T) {
-	for _, nodes := range []int{0, 2} {
-		chooser := Chooser{Costs: Usual(0), Nodes: nodes, MostRegions: 2, MaySpeculate: true}
-		p, tries := windowsOf(1, 0), 0
-		p.Speculation = lbts.Speculation{Rounds: p.Windows, Undone: p.Events}
-		for range 1000 {
-			p.AllEvents += p.Events
-			p.Layout = chooser.Review(p).Layout
-			if p.Speculative {
-				tries++
-			}
+	chooser := Chooser{Costs: Usual(0), MostRegions: 2, MaySpeculate: true}
+	p, tries := windowsOf(1, 0), 0
+	p.Speculation = lbts.Speculation{Rounds: p.Windows, Undone: p.Events}
+	for range 1000 {
+		p.AllEvents += p.Events
+		p.Layout = chooser.Review(p).Layout
+		if p.Speculative {
+			tries++
 		}
-		if tries < 2 || tries > 10 {
-			t.Errorf("%d nodes: %d of 1,000 periods were speculative, want 2 to 10", nodes, tries)
-		}
+	}
+	if tries < 2 || tries > 10 {
+		t.Errorf("%d of 1,000 periods were speculative, want 2 to 10", tries)
 	}
 }
 

@@ -76,9 +76,6 @@ func Usual(latency time.Duration) Costs {
 	}
 }
 
-// SetRoundTrip sets the latency from the measured time between a request and its answer.
-func (c *Costs) SetRoundTrip(took time.Duration) { c.Latency = max(took-2*c.Message, 0) }
-
 // OneWay returns the time that a small message takes between two nodes.
 func (c Costs) OneWay() time.Duration { return c.Message + c.Latency/2 }
 
