@@ -57,7 +57,7 @@ func (c *localRun) newBalancer(p loadbalance.Policy, t sim.Time) *loadbalance.Ba
 		p = loadbalance.Policy{}
 	}
 	nodes := []loadbalance.Node{{Regions: w.regions, Workers: min(w.team.Size(), w.regions)}}
-	b := loadbalance.New(p.AtLeast(w.lookahead), nodes, w.margins.Usual, t)
+	b := loadbalance.New(p.AtLeast(w.lookahead), nodes, w.margins.Local, t)
 	b.SetTimes(w.lookahead, w.prog.End)
 	c.recount()
 	b.Observe(c.balancerTime(), t, c.counters())

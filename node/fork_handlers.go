@@ -196,6 +196,10 @@ func (*forkEngine) ObserveRow(uint16, int) []byte          { panic(notInFork("ob
 
 func (*forkEngine) See(sim.EntityID) (sim.Seen, bool) { panic(notInFork("query its neighbours")) }
 
+func (*forkEngine) SeeNear(sim.EntityID, float64, sim.KindSet) (sim.Seen, bool) {
+	panic(notInFork("query its neighbours"))
+}
+
 func (*forkEngine) NearWhere(float64, sim.KindSet, []sim.Condition) []sim.Seen {
 	panic(notInFork("query its neighbours"))
 }

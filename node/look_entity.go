@@ -132,9 +132,10 @@ func (v *view) latestPublic(slot uint32) (uint16, sim.Body) {
 	return taggedKind(kind).publicType(), public
 }
 
-// seenFrom returns what a query over the whole range would find at time t. A real query would
-// advance the view to t, which the region may not reach for a long time. So seenFrom scans the
-// whole scene, and takes into account the publications that are due by t without changing the view.
+// seenFrom returns what a query over the whole range would find at time t, but for the entities that
+// nobody is expected to look at from there. A real query would advance the view to t, which the
+// region may not reach for a long time. So seenFrom scans the whole scene, and takes into account
+// the publications that are due by t without changing the view.
 func (v *view) seenFrom(self Brief, t sim.Time, inbox []*outbox) (list []Neighbour) {
 	w, sight := v.world, v.world.prog.Range(self.Kind)
 	if sight == 0 {
@@ -158,7 +159,8 @@ func (v *view) seenFrom(self Brief, t sim.Time, inbox []*outbox) (list []Neighbo
 		}
 	}
 	add := func(id sim.EntityID, kind uint16, at sim.Vec) {
-		if d := w.space.Distance(self.Position, at); d <= sight && id != self.ID {
+		within := min(sight, w.prog.SeenWithin(kind))
+		if d := w.space.Distance(self.Position, at); within > 0 && d <= within && id != self.ID {
 			list = append(list, Neighbour{Brief{ID: id, Kind: kind, Position: at}, d})
 		}
 	}

@@ -16,18 +16,47 @@ func (w *world) setMargins(hop float64) {
 	w.margins.SetMap(w.placement.Map)
 }
 
-// isUsualQuery reports whether the usual margin covers a query of the current entity.
-func (r *region) isUsualQuery(radius float64) bool {
-	return radius <= r.world.margins.UsualSight && r.self.flags&flagAway == 0
+// addGhostRegions adds the regions that need a ghost of an entity to a set.
+func (w *world) addGhostRegions(id sim.EntityID, kind uint16, at sim.Vec, set regionSet) {
+	w.margins.AddGhostRegions(margins.Entity{Kind: kind, IsSpawned: isSpawned(id)}, at, set)
 }
 
-// needSight aborts the handler if the region may lack ghosts within radius of the entity.
-func (r *region) needSight(radius float64) {
-	m := &r.world.margins
-	if r.isUsualQuery(radius) || m.Covers(r.id, r.Position(), radius) {
+// addGhostRegions does that for the entity in a slot, which it reads only if it must.
+func (r *region) addGhostRegions(slot uint32, at sim.Vec, set regionSet) {
+	if m := &r.world.margins; m.TreatsAllAlike() {
+		m.AddGhostRegions(margins.Entity{}, at, set)
+		return
+	}
+	e := r.ents.at(slot)
+	r.world.addGhostRegions(e.id, e.kind, at, set)
+}
+
+// isUsualQuery reports whether the margins cover a query of the current entity for any kinds.
+func (r *region) isUsualQuery(radius float64) bool {
+	return radius <= r.world.margins.Unchecked && r.self.flags&flagAway == 0
+}
+
+// isCoveredAtHome reports whether they cover one for some kinds, wherever the entity is.
+func (r *region) isCoveredAtHome(radius float64, kinds sim.KindSet) bool {
+	return r.self.flags&flagAway == 0 && r.world.margins.CoversAtHome(r.self.kind, radius, kinds)
+}
+
+// needSight aborts the handler if the region may lack ghosts of some kinds within radius of the
+// entity.
+func (r *region) needSight(radius float64, kinds sim.KindSet) {
+	if r.isCoveredAtHome(radius, kinds) || r.world.margins.Covers(r.id, r.Position(), radius, kinds) {
 		return
 	}
 	r.guessedWrong(fmt.Sprintf("queries a radius of %.3g m, beyond the margin of its region", radius))
+}
+
+// needSightOf is needSight for the lookup of one entity. A ghost that is visible is up to date
+// even if it is far away, except with local sends, which let distant regions run ahead.
+func (r *region) needSightOf(id sim.EntityID, radius float64, kinds sim.KindSet) {
+	w, v := r.world, r.view
+	if v.advance(r.msg.Time); w.localSends || !v.scene.Visible(v.scene.Find(id)) {
+		r.needSight(radius, kinds&w.margins.PossibleKinds(id, isSpawned(id)))
+	}
 }
 
 // guessedWrong aborts the handler, and has the run roll back. The rollback widens the margins, and

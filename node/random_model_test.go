@@ -446,7 +446,7 @@ func (a agent) onTick() {
 	}
 	a.useReach()
 	if a.useLayers(); a.Rush {
-		a.see(a.c.Near(a.sight, sim.AnyKind))
+		a.see(a.c.Near(a.sight, a.heed(a.sight, sim.AnyKind)))
 	}
 	a.c.Again(a.pause())
 }
@@ -546,7 +546,7 @@ func (a agent) delay() sim.Duration {
 // receiver returns an entity that may be sent to. It may have been removed.
 func (a agent) receiver() (sim.EntityID, bool) {
 	if a.space != nil && (a.Limits.LocalSends || a.r.Bernoulli(0.3)) {
-		seen := a.c.Near(a.sight, sim.AnyKind)
+		seen := a.c.Near(a.sight, a.heed(a.sight, sim.AnyKind))
 		if len(seen) == 0 {
 			return a.c.Self(), true
 		}

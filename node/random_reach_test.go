@@ -22,6 +22,8 @@ type reachRecipe struct {
 	Watchers int
 	// Parents is what the kinds declare with SetParents: nothing, the truth, or a wrong guess.
 	Parents string
+	// Seen is nil unless the kinds say from how far they are seen.
+	Seen *seenRecipe
 }
 
 // drawReachRecipe draws a model of drawRecipe or drawLayeredRecipe, and adds a reachRecipe.
@@ -130,6 +132,9 @@ func setRange[S any](m *randomModel, k sim.Kind[S], i int) float64 {
 		parents := map[string]sim.KindSet{"all": sim.AnyKind, "first": 1}[m.Reach.Parents]
 		k.SetParents(parents, parents)
 	}
+	if x := m.seenRecipe(); x != nil {
+		k.ExpectSeenWithin(x.Within[i] * m.Limits.Range)
+	}
 	if m.Reach == nil || i >= len(m.Reach.Ranges) || m.Reach.Ranges[i] == 1 {
 		return m.Limits.Range
 	}
@@ -201,6 +206,8 @@ func (a agent) useReach() {
 		return
 	}
 	switch c, r, which := a.c, a.r, a.r.IntN(5); {
+	case which == 0 && !a.slips():
+		a.lookUp()
 	case which == 0 && a.space != nil:
 		if seen, ok := c.See(oneOf(r, a.Known[0], a.Known[1], c.Self(), sim.EntityID(r.IntN(int64(a.Entities+2))))); ok {
 			other, _ := c.See(a.Known[2])

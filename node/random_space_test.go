@@ -26,7 +26,8 @@ func (a agent) doInSpace(what action) {
 	case hide:
 		c.Hide()
 	case lookNear:
-		radius, kinds := a.sight*oneOf(r, 1, 1, 1, r.Float64(), 0), a.someKinds()
+		radius := a.someRadius()
+		kinds := a.heed(radius, a.someKinds())
 		a.sum(radius, kinds)
 		if a.Seed%4 == 2 {
 			a.lookByShortcuts(radius, kinds)
@@ -36,18 +37,18 @@ func (a agent) doInSpace(what action) {
 		}
 		near := c.Near(radius, kinds)
 		if a.Seed%2 == 1 { // a later query must leave the first list alone
-			_ = append(c.Nearest(3, sim.AnyKind), sim.Seen{})
+			_ = append(c.Nearest(3, a.heed(a.sight, sim.AnyKind)), sim.Seen{})
 		}
 		a.see(near)
 	case lookNearest:
-		a.see(c.Nearest(int(r.IntN(6))-1, a.someKinds()))
+		a.see(c.Nearest(int(r.IntN(6))-1, a.heed(a.sight, a.someKinds())))
 	case lookWithin:
 		at, half := c.Position(), a.sight*oneOf(r, 0.3, 0.5, 1, 3)
 		if a.Space.Kind == sim.Earth {
 			half /= metresPerDegree
 		}
 		box := sim.Box{Min: sim.Vec{X: at.X - half, Y: at.Y - half, Z: at.Z - half}, Max: sim.Vec{X: at.X + half, Y: at.Y + half, Z: at.Z + half}}
-		a.see(c.Within(oneOf(r, box, box, box, a.space.Everywhere()), a.someKinds()))
+		a.see(c.Within(oneOf(r, box, box, box, a.space.Everywhere()), a.heed(a.sight, a.someKinds())))
 	}
 }
 

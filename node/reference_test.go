@@ -428,6 +428,13 @@ func (r *reference) See(id sim.EntityID) (sim.Seen, bool) {
 	return sim.Seen{}, false
 }
 
+func (r *reference) SeeNear(id sim.EntityID, radius float64, kinds sim.KindSet) (sim.Seen, bool) {
+	if s, ok := r.See(id); ok && s.Distance <= radius && kinds>>s.Kind&1 != 0 {
+		return s, true
+	}
+	return sim.Seen{}, false
+}
+
 func (r *reference) Nearest(k int, kinds sim.KindSet) []sim.Seen {
 	list := r.Near(r.prog.Range(r.self.kind), kinds)
 	return list[:max(min(k, len(list)), 0)]

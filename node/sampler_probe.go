@@ -158,7 +158,7 @@ func (w *world) timeLocating(probes []probe) time.Duration {
 	list, began := make(regionSet, (w.regions+63)/64), time.Now()
 	for _, p := range probes {
 		at := w.space.Wrap(p.to.at)
-		w.margins.AddGhostRegions(at, list)
+		w.addGhostRegions(p.to.id, p.to.kind, at, list)
 		list.add(w.placement.Map.Region(at))
 	}
 	return time.Since(began) / time.Duration(len(probes))
@@ -248,7 +248,7 @@ func (w *world) division(probes []probe, regions []uint16, l forecast.Layout) fo
 		}
 		published++
 		clear(list)
-		w.margins.AddGhostRegions(w.space.Wrap(p.to.at), list)
+		w.addGhostRegions(p.to.id, p.to.kind, w.space.Wrap(p.to.at), list)
 		for k, set := range list {
 			for ; set != 0; set &= set - 1 {
 				region := k<<6 + bits.TrailingZeros64(set)

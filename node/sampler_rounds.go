@@ -102,7 +102,7 @@ func (w *world) roundEnds(probes []probe, owner []uint16) (ends []sim.Duration) 
 		} else if p.publishes {
 			clear(list)
 			at := w.space.Wrap(p.to.at)
-			w.margins.AddGhostRegions(at, list)
+			w.addGhostRegions(p.to.id, p.to.kind, at, list)
 			if list.add(w.placement.Map.Region(at)); slotSet(list).len() > 1 {
 				end = w.visibility
 			}

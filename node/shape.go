@@ -16,7 +16,7 @@ import (
 func (w *world) shape(direct *lbts.Matrix) control.Shape {
 	s := control.Shape{
 		End: w.prog.End, CutEvery: w.margins.CutEvery, StopEvery: w.stopEvery(),
-		Lookahead: []sim.Duration{w.lookahead}, Digest: w.members.digest, Margin: w.margins.Usual,
+		Lookahead: []sim.Duration{w.lookahead}, Digest: w.members.digest, Margin: w.margins.Local,
 		Clock: stepclock.Of(w.prog),
 	}
 	if w.placement.Map != nil && !w.placement.IsDealt {

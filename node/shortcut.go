@@ -22,7 +22,7 @@ func (r *region) CountNear(radius float64, kinds sim.KindSet, where []sim.Condit
 func (r *region) findsNothing(radius float64, kinds sim.KindSet, where []sim.Condition) bool {
 	v, now := r.view, r.msg.Time
 	mayLook := !r.hasWatching || r.isWatching()
-	return v != nil && mayLook && now < v.due && r.isUsualQuery(radius) && kinds != 0 &&
+	return v != nil && mayLook && now < v.due && kinds != 0 && (r.isUsualQuery(radius) || r.isCoveredAtHome(radius, kinds)) &&
 		v.published(r.slot) && v.inScene(r.slot) &&
 		v.scene.FindsNothing(v.own(r.slot).handle, now, radius, kinds, where)
 }

@@ -16,6 +16,10 @@ func (s *speculator) Position() sim.Vec { return s.region.Position() }
 
 func (s *speculator) See(id sim.EntityID) (sim.Seen, bool) { return s.region.See(id) }
 
+func (s *speculator) SeeNear(id sim.EntityID, radius float64, kinds sim.KindSet) (sim.Seen, bool) {
+	return s.region.SeeNear(id, radius, kinds)
+}
+
 func (s *speculator) Near(radius float64, kinds sim.KindSet) []sim.Seen {
 	return s.region.Near(radius, kinds)
 }

@@ -40,8 +40,8 @@
 //   - Move: [Builder.SetSpace], [Builder.Space], [Space], [SpaceKind], [Vec], [Box], [Motion], [At],
 //     [Context.Publish], [Context.Hide], [Context.Position], [DefinePublic], [Public].
 //   - Sum over neighbours: [DefineNearSum], [NearSum], [NearSum.Near], [Summed].
-//   - Look around: [Context.Near], [Context.Nearest], [Context.Within], [Context.See], [Context.Offset],
-//     [Seen], [KindSet], [AnyKind].
+//   - Look around: [Context.Near], [Context.Nearest], [Context.Within], [Context.See], [Context.SeeNear],
+//     [Context.Offset], [Seen], [KindSet], [AnyKind].
 //   - Count and filter: [Context.NearWhere], [Context.CountNear], [Condition], [IDAbove], [NotStopped],
 //     [PublicField].
 //   - Queue for servers: [DefineResource], [ResourceSpec], [Resource], [Queue].

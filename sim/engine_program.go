@@ -3,6 +3,7 @@ package sim
 import (
 	"errors"
 	"fmt"
+	"math"
 	"reflect"
 	"sync"
 	"unsafe"
@@ -48,6 +49,8 @@ type KindInfo struct {
 	grid occupancy
 	// ownRange is what Kind.SetRange has set, or nil.
 	ownRange *float64
+	// seenWithin is what Kind.ExpectSeenWithin has set, or nil.
+	seenWithin *float64
 	// parents is what Kind.SetParents has set, or nil.
 	parents *[2]KindSet
 	// watching lists the events of Kind.SetWatching, and likelyWatches is set by Kind.ExpectWatching.
@@ -259,6 +262,14 @@ func (p *Program) Range(kind uint16) float64 {
 		return *own
 	}
 	return p.Limits.Range
+}
+
+// SeenWithin returns what Kind.ExpectSeenWithin has set, or else infinity.
+func (p *Program) SeenWithin(kind uint16) float64 {
+	if metres := p.Kinds[kind].seenWithin; metres != nil {
+		return *metres
+	}
+	return math.Inf(1)
 }
 
 // Parents returns what Kind.SetParents has set, and whether it was called.

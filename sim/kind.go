@@ -54,6 +54,23 @@ func (k Kind[S]) SetParents(near, distant KindSet) {
 	k.b.prog.Kinds[k.id].parents = &[2]KindSet{near, distant}
 }
 
+// ExpectSeenWithin tells the engine that no query looks for entities of this kind from more than so
+// many metres away. 0 means that nobody looks at them. Only regions that near then hold their ghosts.
+//
+// A query looks for all of its kinds within its whole radius, whether or not it finds any. If
+// [Context.See] finds nothing, it has looked within the whole range: for the kind of an entity of
+// the scenario, or else for all kinds that may be spawned. [Context.SeeNear] can look for less.
+//
+// It is a hint. If it is wrong, the results are the same, but the run may have to roll back once.
+func (k Kind[S]) ExpectSeenWithin(metres float64) {
+	k.b.mustBeInSetup("ExpectSeenWithin")
+	info := k.b.prog.Kinds[k.id]
+	if !(metres >= 0) {
+		k.b.errorf("kind %s is expected to be seen within %g m, which must be 0 or more", info.Name, metres)
+	}
+	info.seenWithin = &metres
+}
+
 // StateCodec is the hook for states that are not plain data. AppendState appends a canonical
 // encoding: equal states give equal bytes. LoadState replaces the state by what the bytes say.
 type StateCodec interface {

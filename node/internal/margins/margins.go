@@ -1,9 +1,10 @@
 // Package margins decides how often a run needs cuts, and which regions need a ghost of an entity.
 //
 // The usual margin allows for what most entities do. A region gets a wider one while it has a
-// watcher: an entity that looks farther, or whose children may. Margins are guesses. The engine
-// checks each jump and each unusual query against them, and rolls back if they were too narrow.
-// From then on, all margins allow for everything that the model declares.
+// watcher: an entity that looks farther, or whose children may. A kind gets a narrower one, or no
+// ghosts at all, if nobody looks for it that far. Margins are guesses. The engine checks each jump
+// and each unusual query against them, and rolls back if they were too narrow. From then on, all
+// margins allow for everything that the model declares.
 package margins
 
 import (
@@ -26,6 +27,11 @@ type Margins struct {
 	Usual float64
 	// UsualSight is the range that Usual allows for.
 	UsualSight float64
+	// Unchecked is the radius up to which a query needs no check, whatever its kinds.
+	Unchecked float64
+	// Local is the margin that matters to the shapes of regions: Usual, or that of the kinds that are
+	// looked at from nearby.
+	Local float64
 	// Hop is the longest jump that Usual allows for, and MaxLead the largest lead.
 	Hop, MaxLead float64
 	// CutEvery is the time between cuts, or Forever if none are needed.
@@ -42,14 +48,17 @@ type Margins struct {
 	width float64
 	// slack is how far an entity can stray from its region before the next cut.
 	slack float64
+	// extra is what a margin has beyond the range that it allows for.
+	extra float64
 	// bordered holds Usual and CutEvery while entities are dealt out, and is nil otherwise.
 	bordered *bordered
 	watchers
+	seen
 }
 
 type bordered struct {
-	usual    float64
-	cutEvery sim.Duration
+	usual, local float64
+	cutEvery     sim.Duration
 }
 
 // dealtCuts is the number of cuts in a run whose entities are dealt out, at which it may undo that.
@@ -72,6 +81,7 @@ func New(
 		}
 	}
 	m.followed = slices.Clone(m.announced)
+	m.listKinds(p)
 	return m
 }
 
@@ -86,6 +96,9 @@ func ofWidth(p *sim.Program, regions int, width, hop float64) Margins {
 	m.SpawnsAway = mayNarrow(p) && p.Limits.SpawnRadius > max(width, m.Aged())
 	if m.SpawnsAway {
 		m.Hop = p.Limits.Hop + m.Aged()
+	}
+	if mayNarrow(p) {
+		m.seen = expectedSeen(p)
 	}
 	m.chooseWatchers()
 	m.compute()
@@ -106,7 +119,7 @@ func (m *Margins) Widen(hop float64) {
 	m.Hop = max(l.Hop+l.SpawnRadius, hop)
 	m.UsualSight = m.prog.LongestRange()
 	m.SpawnsAway, m.Followed = false, 0
-	m.watchers = watchers{}
+	m.watchers, m.seen = watchers{}, seen{}
 	isDealt := m.bordered != nil
 	m.bordered = nil
 	m.compute()
@@ -118,11 +131,12 @@ func (m *Margins) Widen(hop float64) {
 func (m *Margins) SetDealt(on bool) {
 	switch {
 	case on && m.bordered == nil:
-		m.bordered = &bordered{m.Usual, m.CutEvery}
-		m.Usual = math.Inf(1)
+		m.bordered = &bordered{m.Usual, m.Local, m.CutEvery}
+		m.Usual, m.Local = math.Inf(1), math.Inf(1)
 		m.CutEvery = max(m.CutEvery, sim.Duration(m.prog.End)/dealtCuts)
 	case !on && m.bordered != nil:
-		m.Usual, m.CutEvery = m.bordered.usual, m.bordered.cutEvery
+		m.Usual, m.Local = m.bordered.usual, m.bordered.local
+		m.CutEvery = m.bordered.cutEvery
 		m.bordered = nil
 	}
 }
@@ -139,12 +153,14 @@ func (m *Margins) BorderedCutEvery() sim.Duration {
 func (m *Margins) compute() {
 	l := m.prog.Limits
 	m.sight = slices.Repeat([]float64{m.UsualSight}, m.regions)
+	m.Unchecked = min(m.UsualSight, m.KindsSeenWithin(sim.AnyKind))
 	m.MaxLead, m.CutEvery = math.Inf(1), sim.Forever
 	if m.regions == 1 {
 		return
 	}
 	if l.Speed <= 0 {
 		m.slack, m.Usual = math.Inf(1), math.Inf(1)
+		m.Local = m.Usual
 		if p := m.prog; p.Declared().Expected.Division && p.Steps.Every > 0 {
 			m.CutEvery = p.Steps.Every.Mul(stepsToShare)
 		} else if !allStay(p) {
@@ -152,16 +168,17 @@ func (m *Margins) compute() {
 		}
 		return
 	}
-	m.slack = max(m.UsualSight/4, m.width/64, 8*m.Aged())
+	local := m.localSight()
+	m.slack = max(local/4, m.width/64, 8*m.Aged())
 	m.CutEvery = max(sim.FromSeconds(m.slack/l.Speed), 1)
 	// Between cuts, both the observer and the observed entity can move by up to slack + MaxLead.
 	// The visible state was published one lookahead earlier and is no farther off, since the slack
 	// is several times the distance covered in a lookahead. The margin is slightly larger than
 	// necessary.
-	sight := min(m.UsualSight, l.Range)
+	sight := min(local, l.Range)
 	m.MaxLead = m.Hop + m.FreeHop(sight)
-	m.Usual = m.UsualSight + 2*m.slack + 2*m.Aged() + fp.Unfused(0.1*m.slack) +
-		fp.Unfused(100*m.rounding(sight)) + 2*m.Hop
+	m.extra = 2*m.slack + 2*m.Aged() + fp.Unfused(0.1*m.slack) + fp.Unfused(100*m.rounding(sight)) + 2*m.Hop
+	m.Usual, m.Local = m.UsualSight+m.extra, local+m.extra
 }
 
 // stepsToShare is the most steps for which the children of entities that divide stay with them.
@@ -227,8 +244,22 @@ func sides(s *spatial.Space, b sim.Box) (x, y float64) {
 func (m *Margins) Sight(region int) float64 { return m.sight[region] }
 
 // Covers reports whether a region has the ghosts for a query.
-func (m *Margins) Covers(region int, centre sim.Vec, radius float64) bool {
-	return m.bordered != nil || radius+max(m.distance(centre, region)-m.slack-m.MaxLead, 0) <= m.sight[region]
+func (m *Margins) Covers(region int, centre sim.Vec, radius float64, kinds sim.KindSet) bool {
+	within := m.KindsSeenWithin(kinds)
+	if m.bordered != nil {
+		return within > 0
+	}
+	return radius+max(m.distance(centre, region)-m.slack-m.MaxLead, 0) <= min(m.sight[region], within)
+}
+
+// CoversAtHome is Covers for any entity of a kind that has not just been born far from its parent.
+// If it returns false, Covers must decide.
+func (m *Margins) CoversAtHome(by uint16, radius float64, kinds sim.KindSet) bool {
+	if radius > m.UsualSight {
+		return false
+	}
+	// A watcher may wait outside its region, which only the sight of that region allows for.
+	return kinds&m.limited == 0 || (m.reach[by] <= m.UsualSight && radius <= m.KindsSeenWithin(kinds))
 }
 
 func (m *Margins) distance(p sim.Vec, region int) float64 {
@@ -239,7 +270,11 @@ func (m *Margins) distance(p sim.Vec, region int) float64 {
 const fewWide = 16
 
 // AddGhostRegions sets the bits of the regions that need a ghost of an entity at p.
-func (m *Margins) AddGhostRegions(p sim.Vec, set []uint64) {
+func (m *Margins) AddGhostRegions(e Entity, p sim.Vec, set []uint64) {
+	within := m.seenWithin(e)
+	if within == 0 {
+		return
+	}
 	add := func(i int) { set[i>>6] |= 1 << (i & 63) }
 	if m.regions == 1 || math.IsInf(m.Usual, 1) {
 		for i := range m.regions {
@@ -248,15 +283,18 @@ func (m *Margins) AddGhostRegions(p sim.Vec, set []uint64) {
 		return
 	}
 	var room [16]int
-	for _, i := range m.pmap.Near(p, m.Usual, room[:0]) {
+	for _, i := range m.pmap.Near(p, min(m.UsualSight, within)+m.extra, room[:0]) {
 		add(i)
+	}
+	if within <= m.UsualSight {
+		return
 	}
 	wide := m.wide
 	if len(wide) > fewWide && m.widest < 2*m.width {
-		wide = m.pmap.Near(p, m.Usual+m.widest-m.UsualSight, room[:0])
+		wide = m.pmap.Near(p, min(m.widest, within)+m.extra, room[:0])
 	}
 	for _, i := range wide {
-		if m.distance(p, i) <= m.Usual+m.sight[i]-m.UsualSight {
+		if m.distance(p, i) <= min(m.sight[i], within)+m.extra {
 			add(i)
 		}
 	}
