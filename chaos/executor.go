@@ -272,6 +272,8 @@ func (e *executor) Speculate(end sim.Time) {
 	switch {
 	case end == 0 && (!s.rounds || (s.holding && e.w.mutant.says("rounds left running"))):
 		return
+	case len(s.job.Members) > 1:
+		e.w.fail("%s is to speculate on %v", s.job.ID, s.job.Members)
 	case end > 0 && e.w.mutant.says("long rounds"):
 		end = end.Add(100 * sim.Millisecond)
 	}

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/lbts"
 )
 
 // firstSeeds gives, for some mutants, a starting seed from which they are caught quickly. Two of
@@ -39,7 +38,6 @@ func hardScenes() map[string]scene {
 			p.faults = append(p.faults, fault{kind: elect, at: at + time.Duration(1+k)*20*time.Millisecond})
 		}
 	}
-	speculative := func(_ *stream, s *settings) { s.synchronization = lbts.Speculative }
 	return map[string]scene{
 		"rounds pass the end of their window":             {settings: speculative},
 		"a takeover forgets what rounds have committed":   {settings: slowRounds, plan: stopped},

@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/team"
+	"github.com/simnode/simnode/lbts"
 )
 
 // limitChange is an operator's command, and its time relative to the start of the cluster.
@@ -90,6 +91,21 @@ func drawLimits(r *stream, owner string, workers int) limitChange {
 
 // least returns the number of nodes that the job needs to start, if so many are usable.
 func (j *jobSettings) least() int { return max(min(j.nodes, cmp.Or(j.regions, j.nodes)), 1) }
+
+// least is that of the job's settings, unless the job keeps to one node.
+func (w *world) least(job *control.Job) int {
+	if w.keepsToOne(job) {
+		return 1
+	}
+	return w.user.of(job).least()
+}
+
+// keepsToOne reports whether a job should have one node, in order to speculate.
+func (w *world) keepsToOne(job *control.Job) bool {
+	x := w.user.of(job)
+	isTold := w.settings.synchronization == lbts.Speculative && job.Pace == 0
+	return (isTold || job.Team.IsSparse) && !x.isSweep() && !w.settings.areLarge && len(control.Labels(x.apart)) == 0
+}
 
 func (j *jobSettings) isSweep() bool { return j.sweepRuns > 0 }
 

@@ -54,7 +54,7 @@ func (w *world) watchNodes(every time.Duration) {
 		}
 		idle := slices.DeleteFunc(w.workersFor(job), func(h *host) bool { return state.JobOn(h.name) != nil })
 		spare := min(len(idle), w.room(w.user.limits[x.owner].Nodes)-nodesOf(state, x.owner))
-		couldUse := (w.couldStart(job) && spare >= x.least()) || (w.couldGrow(job) && spare > 0)
+		couldUse := (w.couldStart(job) && spare >= w.least(job)) || (w.couldGrow(job) && spare > 0)
 		if d := lacks(&x.waits.idle, couldUse); d > nodesWithin+w.growthDelay(job) {
 			w.fail("%s has idled for %v, though %s could use it: %s", idle[0].name, d, job.ID, w.status())
 		}
@@ -100,7 +100,7 @@ func (w *world) couldGrow(job *control.Job) bool {
 	x, has := w.user.of(job), len(job.Nodes())
 	most := cmp.Or(x.maxNodes, job.Team.Pays.Nodes, len(w.hosts))
 	switch {
-	case has >= most, !job.Active(), job.Phase != control.Running && job.Phase != control.Paused:
+	case has >= most, w.keepsToOne(job), !job.Active(), job.Phase != control.Running && job.Phase != control.Paused:
 		return false
 	case job.Spec.Sweep:
 		return has < cmp.Or(job.Team.Need, len(w.hosts))
@@ -138,10 +138,10 @@ func (w *world) isOwedNodes(job *control.Job) bool {
 		if !other.Active() || other.Spec.Priority < job.Spec.Priority || hasPassed {
 			continue
 		}
-		free -= y.least()
+		free -= w.least(other)
 		if other.User == job.User {
-			room -= y.least()
+			room -= w.least(other)
 		}
 	}
-	return min(free, room) >= w.user.of(job).least()
+	return min(free, room) >= w.least(job)
 }

@@ -56,16 +56,19 @@ func (w *world) checkStart(v view, key, id string, nodes []string) {
 		return
 	}
 	w.checkFormed(v, job)
-	least := min(w.user.of(job).least(), v.usable(job))
+	least := min(w.least(job), v.usable(job))
 	if need := job.Team.Need; need > 0 {
 		least = min(least, need) // a sweep has work for no more
 	}
 	if len(nodes) < least {
 		w.fail("%s is to start on %v, though it needs %d nodes", id, nodes, least)
 	}
+	if len(nodes) > 1 && w.keepsToOne(job) {
+		w.fail("%s is to start on %v, though it speculates", id, nodes)
+	}
 	var t timeOnNodes
 	for _, other := range v.state.Jobs {
-		isOlderAndLarge := control.JobNumber(other.ID) < control.JobNumber(id) && w.user.of(other).least() > 1
+		isOlderAndLarge := control.JobNumber(other.ID) < control.JobNumber(id) && w.least(other) > 1
 		if !other.Waiting() || other.Spec.Priority != job.Spec.Priority || (!standsBefore(other, job) && !isOlderAndLarge) {
 			continue
 		}
@@ -117,7 +120,7 @@ func (w *world) fits(v view, job *control.Job, shrinks bool) bool {
 		}
 	}
 	for _, other := range v.state.Jobs {
-		takes := w.user.of(other).least()
+		takes := w.least(other)
 		switch {
 		case other == job || other.Spec.Nodes == tooManyNodes:
 			continue
@@ -134,7 +137,7 @@ func (w *world) fits(v view, job *control.Job, shrinks bool) bool {
 			room -= takes
 		}
 	}
-	return min(free, room) >= w.user.of(job).least()
+	return min(free, room) >= w.least(job)
 }
 
 // room returns how many nodes a limit allows.

@@ -22,7 +22,7 @@ type Stint struct {
 // SuitsOneNode reports whether a job on several nodes should move to one. The counts must show that
 // exchanges outweigh the work, and the wall time that the nodes have indeed gained nothing.
 func (s Stint) SuitsOneNode() bool {
-	const mostIdle = 16 // a job that is slower still waits for something else, such as a participant
+	const mostIdle = 256 // a job that is slower still waits for something else, such as a participant
 	isSparse := s.onOneNode(time.Duration(s.shares())*ShareTime) < s.exchanges()
 	isSlow := 2*s.onOneNode(s.Busy) < s.Took && s.Took < mostIdle*s.exchanges()
 	return isSparse && isSlow && s.Rest >= 1

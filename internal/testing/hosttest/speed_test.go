@@ -75,11 +75,11 @@ func TestSpeedOnTwoCores(t *testing.T) { onTwoCores(t, speedCases(t)) }
 // TestSpeedWithTinyLookaheads does the same for models that speculate.
 //
 // The times are from the first event to the last, and repetitions differ by up to a third. On two
-// EPYC cores, the four cases gain 1.15, 1.59, 1.19 and 1.41 on two workers, and 0.40, 0.84, 0.80
-// and 0.94 on two nodes. They undo 1 to 4% of their events in one process, and up to 18% on nodes.
+// EPYC cores, the four cases gain 1.15, 1.59, 1.19 and 1.41 on two workers, and undo 1 to 4% of their
+// events. Two nodes hand such a job over to one of them.
 //
-// Conservative nodes are far slower still: with --end 3s, phold-16384 took 14 to 20 s on two of
-// them, and 0.4 to 0.9 s with speculation, on a busy machine.
+// Conservative nodes are far slower: with --end 3s, phold-16384 took 14 to 20 s on two of them, on a
+// busy machine.
 func TestSpeedWithTinyLookaheads(t *testing.T) {
 	long(t, "five minutes")
 	radio, err := filepath.Abs("testdata/radio.yaml")
