@@ -58,7 +58,7 @@ type ahead struct {
 func newAhead(r *region) *ahead {
 	lookahead := r.world.lookahead
 	a := &ahead{queue: eventqueue.New(lookahead.Mul(shortestPass)), rest: leastRest, span: lookahead.Mul(shortestPass)}
-	a.queue.Dropped = r.discardCancelled
+	a.queue.Dropped = r.freeBlob
 	return a
 }
 

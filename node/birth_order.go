@@ -141,7 +141,7 @@ func (o *birthOrder) cancel(ref sim.Ref) bool {
 	}
 	for i := range o.tied {
 		if m := &o.tied[i].Message; m.Key == ref.Key && m.Seq == ref.Seq {
-			o.region.discardCancelled(m)
+			o.region.freeBlob(m)
 			heap.Remove(&o.tied, i)
 			return true
 		}

@@ -12,8 +12,6 @@ type blobs struct {
 	data [][]byte
 	free []uint32
 	used int
-	// log is nil unless the region speculates.
-	log *undoLog
 	// made holds, by index, the memory that NewPayload has last made for a small payload.
 	made [][]byte
 }
@@ -51,9 +49,6 @@ func (b *blobs) put(data []byte) uint64 {
 	} else {
 		b.data = append(b.data, data)
 	}
-	if b.log != nil {
-		b.log.payloads.add(b.log.logTime, blobChange{index: i})
-	}
 	return i
 }
 
@@ -63,9 +58,6 @@ func (b *blobs) take(i uint64) []byte {
 	b.data[i] = nil
 	b.free = append(b.free, uint32(i))
 	b.used--
-	if b.log != nil {
-		b.log.payloads.add(b.log.logTime, blobChange{taken: true, data: data})
-	}
 	return data
 }
 
@@ -78,8 +70,8 @@ func (r *region) isLarge(m *sim.Message) bool {
 // NewPayload implements sim.Engine.
 func (r *region) NewPayload(b *sim.Body, size int) []byte {
 	var data []byte
-	// Other regions, checkpoints and the undo log keep payloads after this region has freed them.
-	if r.world.regions == 1 && !r.track.on && r.blobs.log == nil {
+	// Other regions and checkpoints keep payloads after this region has freed them.
+	if r.world.regions == 1 && !r.track.on {
 		data = r.blobs.reuse(size)
 	}
 	if data == nil {

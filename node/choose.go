@@ -267,9 +267,7 @@ func (c *localRun) countsSince(before choice.Period) (p choice.Period) {
 			p.GhostTime += r.view.receiving.total() + r.view.showing.total()
 		}
 	}
-	for _, s := range c.rounds.all {
-		p.SavedBytes += s.savedBytes
-	}
+	p.SavedBytes = c.rounds.windows.savedBytes
 	p.Busy -= before.Busy
 	p.GhostTime = max(p.GhostTime-before.GhostTime, 0)
 	p.SavedBytes -= before.SavedBytes

@@ -138,7 +138,7 @@ func (c *localRun) free() {
 	c.own = nil
 	c.mail.spare = nil
 	c.mail.spareInbox = nil
-	c.rounds.all, c.rounds.byRegion = nil, nil
+	c.rounds.all = nil
 	if cost >= collectFrom {
 		runtime.GC()
 	}

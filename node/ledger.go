@@ -17,7 +17,7 @@ import (
 // would depend on the previous time slice.
 func (c *localRun) timedWindow() sim.Time {
 	ledger := c.w.team.Ledger
-	if ledger == nil || c.w.regions == 1 || c.solver.Floor() == sim.Never {
+	if ledger == nil || c.speculative || c.w.regions == 1 || c.solver.Floor() == sim.Never {
 		return sim.Never
 	}
 	if floor := c.solver.Floor(); floor >= c.windowEnd {

@@ -112,16 +112,6 @@ func (l *load) windowsUntil(t sim.Time, events uint64) uint64 {
 	return l.windows + min(likely, uint64(t.Sub(l.skipped.at)/l.window))
 }
 
-// estimateWindows counts the windows of so many events from time first to last, as if the events
-// were evenly spread.
-func (l *load) estimateWindows(first, last sim.Time, events uint64) {
-	if last >= l.windowEnd {
-		l.windows += min(events, 1+uint64(last.Sub(max(first, l.windowEnd))/l.window))
-		l.windowEnd = last.Add(l.window)
-		l.next = min(l.binEnd, l.windowEnd)
-	}
-}
-
 // openBin closes the open bin and opens the one that contains t.
 func (l *load) openBin(t sim.Time, events uint64) {
 	l.bins[l.bin] += events - l.from
@@ -144,15 +134,26 @@ func (l *load) close(events uint64) []uint64 {
 	return l.bins
 }
 
-// countAhead moves the region's last event from the open bin to that of time t.
+// countAhead moves one of the region's events from the open bin to that of its time t.
 func (l *load) countAhead(t sim.Time) {
 	if len(l.bins) == 0 {
 		return
 	}
-	bin := l.bin
-	for bin+1 < len(l.bins) && t >= l.start(bin+1) {
-		bin++
-	}
-	l.bins[bin]++
+	hi, lo := bits.Mul64(uint64(min(t, l.end-1)), uint64(len(l.bins)))
+	bin, _ := bits.Div64(hi, lo, uint64(l.end))
+	l.bins[max(int(bin), l.bin)]++
 	l.from++
 }
+
+// holdBin opens the bin of time t, and keeps it open until releaseBin, while events run out of
+// order. It returns the end of the bin. Later events must be counted with countAhead.
+func (l *load) holdBin(t sim.Time, events uint64) (end sim.Time) {
+	if t >= l.binEnd {
+		l.openBin(t, events)
+	}
+	end, l.binEnd = l.binEnd, sim.Never
+	l.next = l.windowEnd
+	return end
+}
+
+func (l *load) releaseBin(end sim.Time) { l.binEnd, l.next = end, min(end, l.windowEnd) }

@@ -1,8 +1,6 @@
 package node
 
 import (
-	"time"
-
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
@@ -40,35 +38,15 @@ func (c *localRun) runRounds(worker int) bool {
 	if !c.inRounds() || !c.isQuiet() || c.solver.Floor() >= c.pacing.cap {
 		return false
 	}
-	x := &c.rounds
-	floor := c.solver.Floor()
-	end := c.pacing.cap
-	raisesSums := c.maySum() && !c.w.runsAhead
-	started := time.Now()
-	c.beginRounds()
-	c.mu.Unlock()
-	// This is deferred because a handler may exit the goroutine.
-	defer func() {
-		if x.dismiss(); x.isUnsettled() {
-			x.settle(worker, x.readEdge())
-		}
-		c.mu.Lock()
-		c.roundsTime += time.Since(started)
-		c.endRounds()
-		c.reportAll()
-	}()
-	for due := false; floor < end && !due; {
-		x.edge.Store(int64(end))
-		x.advance(worker, min(floor.Add(c.w.lookahead), end))
-		x.settle(worker, x.readEdge())
-		floor, due = sim.Never, x.preempted.Load()
-		for _, s := range x.all {
-			floor, due = min(floor, s.earliest), due || s.mustReport
-		}
-		if raisesSums && !due { // the floor of a round does not allow for a failure
-			c.w.sums.Raise(min(floor, end))
-		}
+	var passed func(sim.Time)
+	if c.maySum() && !c.w.runsAhead {
+		passed = c.w.sums.Raise
 	}
+	started := c.balancerTime()
+	c.leadRounds(worker, c.solver.Floor(), c.pacing.cap, passed, func() {
+		c.roundsTime += c.balancerTime() - started
+		c.reportAll()
+	})
 	return true
 }
 

@@ -24,7 +24,7 @@ type obsBatch struct {
 	isCached bool
 	// sieves is by series, and nil without Options.Places.
 	sieves []places.Sieve
-	// placed holds the ascending indexes of the places in obs, and of some that have been undone.
+	// placed holds the ascending indexes of the places in obs.
 	placed []int
 	// seen is the length of the prefix of obs that has been passed to the sums, and that they have
 	// not kept.
@@ -54,9 +54,7 @@ func (b *obsBatch) renew(n int) {
 // still undo those places.
 func (b *obsBatch) countPlaces() {
 	for _, i := range b.placed {
-		if i < len(b.obs) && b.obs[i].Op == places.Op {
-			b.sieves[b.obs[i].Series].Count(places.Rank(&b.obs[i]))
-		}
+		b.sieves[b.obs[i].Series].Count(places.Rank(&b.obs[i]))
 	}
 	b.placed = b.placed[:0]
 }
@@ -176,9 +174,6 @@ func (r *region) observePlace(o *sim.Observation) {
 		return
 	}
 	b, at := r.obs, r.world.space.Wrap(r.view.position(r.slot, o.Time))
-	for n := len(b.placed); n > 0 && b.placed[n-1] >= len(b.obs); n-- {
-		b.placed = b.placed[:n-1]
-	}
 	place := places.Of(o, at)
 	switch {
 	case o.Op != sim.OpRow:

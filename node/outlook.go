@@ -84,15 +84,13 @@ type roundCounter struct {
 	outlook
 	// edge is the time at which the round that was counted last would end.
 	edge sim.Time
-	// irreversible is set if the time slice has spawned or removed an entity.
-	irreversible bool
 }
 
 // count adds a time slice that r has just run, before its outboxes are passed on.
 func (c *roundCounter) count(r *region, bound sim.Time, events uint64, busy time.Duration) {
 	effect := sim.Never
-	if c.irreversible || r.tiles.due != sim.Never { // a write to a tile ends a round too
-		effect, c.irreversible = r.now, false
+	if r.tiles.due != sim.Never { // a write to a tile cannot be undone
+		effect = r.now
 	}
 	if r.now == 0 {
 		return // the start events say nothing about the rest

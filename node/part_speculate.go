@@ -54,29 +54,11 @@ func (p *Part) runRounds(worker int) bool {
 	if !p.inRounds() || !p.isQuiet() || floor >= end {
 		return false
 	}
-	x := &p.rounds
-	p.beginRounds()
-	p.mu.Unlock()
-	// This is deferred because a handler may exit the goroutine.
-	defer func() {
-		if x.dismiss(); x.isUnsettled() {
-			x.settle(worker, x.readEdge())
-		}
-		p.mu.Lock()
-		p.committed = x.reached
-		p.endRounds()
+	p.leadRounds(worker, floor, end, nil, func() {
+		p.committed = p.rounds.reached
 		for _, r := range p.own {
 			p.finishSlice(r, new(r.endSlice()))
 		}
-	}()
-	for due := false; floor < end && !due; {
-		x.edge.Store(int64(end))
-		x.advance(worker, min(floor.Add(p.w.lookahead), end))
-		x.settle(worker, x.readEdge())
-		floor, due = sim.Never, x.preempted.Load()
-		for _, s := range x.all {
-			floor, due = min(floor, s.earliest), due || s.mustReport
-		}
-	}
+	})
 	return true
 }

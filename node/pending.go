@@ -79,7 +79,7 @@ func (s *sentQueue) push() *publication {
 	return s.at(s.tail - 1)
 }
 
-// addPage adds the page for publication n, which lies just before or after the pages in use.
+// addPage adds the page for publication n, which lies just after the pages in use.
 func (s *sentQueue) addPage(n uint64) {
 	if len(s.pages) == 0 || *s.page(n) != nil {
 		before := *s
@@ -94,15 +94,6 @@ func (s *sentQueue) addPage(n uint64) {
 func (s *sentQueue) dropPage(n uint64) {
 	s.spare.Put(*s.page(n))
 	*s.page(n) = nil
-}
-
-// unpop puts back the publication that pop has removed last.
-func (s *sentQueue) unpop(p *publication) {
-	if s.head%sentPageSize == 0 {
-		s.addPage(s.head - 1)
-	}
-	s.head--
-	*s.at(s.head) = *p
 }
 
 // truncate removes the publications from number tail on.
@@ -246,6 +237,22 @@ func (h *publicationHeap) each(f func(p *publication)) {
 	}
 	for _, r := range h.heap {
 		f(&h.list[r.i])
+	}
+}
+
+// eachBefore is each for the publications that become visible before time t.
+func (h *publicationHeap) eachBefore(t sim.Time, f func(p *publication)) {
+	for i := 0; i < len(h.front) && h.front[i].t < t; i++ {
+		f(h.ahead(i))
+	}
+	h.eachBelow(0, t, f)
+}
+
+func (h *publicationHeap) eachBelow(i int, t sim.Time, f func(p *publication)) {
+	if i < len(h.heap) && h.heap[i].t < t {
+		f(&h.list[h.heap[i].i])
+		h.eachBelow(2*i+1, t, f)
+		h.eachBelow(2*i+2, t, f)
 	}
 }
 

@@ -64,7 +64,10 @@ func (c *scheduler) preemptUntil(done <-chan struct{}) {
 
 // preempt ends every time slice as soon as its current handler returns.
 func (c *scheduler) preempt() {
-	c.rounds.preempted.Store(true)
+	// With a ledger, a window lasts as long as the work of all its regions together.
+	if c.rounds.preempted.Swap(true) && c.w.team.Ledger == nil {
+		c.rounds.overdue.Store(true)
+	}
 	for _, r := range c.own {
 		r.sliceEnd.Store(0)
 	}

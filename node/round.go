@@ -3,39 +3,20 @@ package node
 import (
 	"sync"
 	"sync/atomic"
-	"time"
 
-	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
 
-// In a round, each region runs the events that are safe, and then speculates. Its sends wait in
-// its outboxes, and the earliest of their time stamps, among all regions, is the round's edge. Then
-// each region settles: it undoes the events from the edge on, and passes on the remaining sends.
-// These are breathing time buckets (J. Steinman, "SPEEDES", 1991); lbts/DESIGN.md has the proof.
-
-// allowance limits how far a region speculates in one round.
-type allowance struct {
-	// percent limits the speculated events to a percentage of the events that the region usually
-	// keeps. Another leastSpeculated events are allowed on top.
-	percent uint64
-	events  uint64
-	// bytes limits the saved states.
-	bytes int
-}
-
-const leastSpeculated = 32
-
-// allowance returns limits that keep the log within the cache.
-func (w *world) allowance() allowance {
-	return allowance{percent: 300, events: 768, bytes: 128 << 10}
-}
-
-// share is the part of a speculator that other workers use between the tasks of a round.
-type share struct {
-	counts lbts.Speculation
-	// savedBytes is the total size of the large states that were saved.
-	savedBytes uint64
+// roundRegion is a region as the workers of rounds share it. The worker that has claimed a task
+// has the region until it has finished the task.
+type roundRegion struct {
+	_      padding
+	region *region
+	rounds *rounds
+	// speculator is nil until the region's first window.
+	speculator *speculator
+	// spareOut holds, by receiving region, the outbox of the round before.
+	spareOut []*outbox
 
 	_ padding
 	// claimed is the number of the last task that a worker has taken.
@@ -46,106 +27,95 @@ type share struct {
 	earliest sim.Time
 	// mustReport is set if the region has failed, or has many observations.
 	mustReport bool
+	// tally is what the region has done in the last window.
+	tally tally
 
 	_ padding
-	// arrived holds the batches from the last round. A sender locks arriving to append a batch.
+	// arriving is locked by a sender that appends to arrived or to notices.
 	arriving sync.Mutex
-	arrived  []*outbox
-	_        padding
+	// arrived holds the batches from the last round or window.
+	arrived []*outbox
+	// notices holds what other regions have told this one in a pass, by the parity of that pass.
+	notices [2][]*notices
+	_       padding
 }
 
-// advance runs the region's events before time safe, and then speculates up to the edge.
-func (s *speculator) advance(safe sim.Time) {
-	r, x := s.region, s.rounds
-	started := time.Since(x.created)
-	defer s.endAdvance(started) // a handler may exit the goroutine
-	s.takeArrived()
-	if r.next() < safe {
+// perform does a task for the region, unless another worker has taken it.
+func (p *roundRegion) perform(number uint64) {
+	if p.claimed.Load() != number-1 || !p.claimed.CompareAndSwap(number-1, number) {
+		return
+	}
+	defer p.finished.Store(number)
+	x, r := p.rounds, p.region
+	if x.timed && (x.task != settle || r.speculating != nil) {
+		ledger := r.world.team.Ledger
+		started := ledger.Now(x.created)
+		defer func() { p.noteBusy(ledger.Now(x.created) - started) }() // a handler may exit the goroutine
+	}
+	switch x.task {
+	case runSafe:
+		p.runSafe(x.end)
+	case openWindow:
+		p.takeArrived()
+		if p.speculator == nil {
+			p.speculator = newSpeculator(p)
+		}
+		p.speculator.open(x.floor, x.end, x.mostRuns)
+		p.speculator.runPass()
+	case runPass:
+		p.speculator.runPass()
+	case settle:
+		if r.speculating != nil {
+			p.tally = p.tally.plus(p.speculator.commit(x.readEdge()))
+		}
+		p.settle()
+	}
+}
+
+// runSafe runs the region's events before a time that no event of another region can precede.
+func (p *roundRegion) runSafe(end sim.Time) {
+	r, x := p.region, p.rounds
+	defer func() { // a handler may exit the goroutine
+		if x.lowerEdge(r.next()); r.failure != nil {
+			x.lowerEdge(r.failure.Time)
+		}
+	}()
+	p.takeArrived()
+	if r.next() < end {
 		if r.sliceEnd.Store(r.events + x.safeEvents); x.preempted.Load() {
 			r.sliceEnd.Store(r.events + 1)
 		}
-		r.run(safe, x.safeEvents)
-		x.lowerEdge(r.out.earliest())
-	}
-	if next := r.next(); !x.isPlain && r.failure == nil && next >= safe && next < x.readEdge() {
-		r.applyWrites(safe)
-		s.speculate(min(leastSpeculated+s.usualKept*x.allowed.percent/100, x.allowed.events, x.safeEvents))
+		r.run(end, x.safeEvents)
 	}
 }
 
-// speculate handles a limited number of events with a log. It stops before an input, a phase or a write
-// that becomes visible, since those cannot be undone.
-func (s *speculator) speculate(events uint64) {
-	r := s.region
-	defer r.recoverFailure()
-	r.probe.Enter()
-	defer r.probe.Leave()
-	r.ctx.Seal()
-	s.beginLog(events)
-	slow := sim.Never
-	if s.slowAt >= r.next() {
-		slow = s.slowAt
-	}
-	for end := r.events + events; r.events < end && len(r.obs.obs) < fullObservations && !s.rounds.preempted.Load(); {
-		s.seenEdge = s.rounds.readEdge()
-		bound := min(s.seenEdge, r.inputs.at, r.steps.at, r.tiles.due, slow)
-		if r.queue.Peek() >= bound {
-			break
-		}
-		r.sliceEnd.Store(end)
-		r.handle(bound)
-	}
-	r.msg = nil
-}
-
-// endAdvance ends the round no later than where the region has stopped. An event that fails during
-// speculation is only postponed, since the cause may be a message that has not arrived yet.
-func (s *speculator) endAdvance(started time.Duration) {
-	r, x := s.region, s.rounds
-	if x.lowerEdge(r.next()); r.failure != nil {
-		if x.lowerEdge(r.failure.Time); r.speculating != nil {
-			r.failure = nil
-		}
-	}
-	if x.timed {
-		took := time.Since(x.created) - started
-		r.load.busy += took
-		if took > preemptAfter && r.speculating != nil { // preemption has made the slow event the last
-			s.slowAt = r.now
-		}
-	}
-}
-
-// settle ends the region's round at time edge, and passes its batches to the local regions.
-func (s *speculator) settle(edge sim.Time) {
-	r := s.region
-	if r.speculating != nil {
-		s.endLog(edge)
-	}
+// settle passes the region's batches to the other regions.
+func (p *roundRegion) settle() {
+	r := p.region
 	r.keepValuesOfRound()
 	earliest := r.next()
 	for _, j := range r.out.receivers {
-		o, to := r.out.byRegion[j], s.rounds.byRegion[j]
-		if to == nil || o.isEmpty() {
+		o, to := r.out.byRegion[j], p.rounds.all[j]
+		if o.isEmpty() {
 			continue
 		}
-		if s.spareOut[j] == nil {
-			s.spareOut[j] = newOutbox()
+		if p.spareOut[j] == nil {
+			p.spareOut[j] = newOutbox()
 		}
 		earliest = min(earliest, o.least)
-		r.out.byRegion[j] = s.spareOut[j]
-		s.spareOut[j] = o
+		r.out.byRegion[j] = p.spareOut[j]
+		p.spareOut[j] = o
 		to.arriving.Lock()
 		to.arrived = append(to.arrived, o)
 		to.arriving.Unlock()
 	}
 	hasObservedMuch := len(r.obs.obs) >= fullObservations/4 || r.world.sums.IsHeavy()
-	s.earliest, s.mustReport = earliest, r.failure != nil || hasObservedMuch
+	p.earliest, p.mustReport = earliest, r.failure != nil || hasObservedMuch
 }
 
-func (s *speculator) takeArrived() {
-	if len(s.arrived) > 0 {
-		s.region.applyBatches(s.arrived)
-		s.arrived = s.arrived[:0]
+func (p *roundRegion) takeArrived() {
+	if len(p.arrived) > 0 {
+		p.region.applyBatches(p.arrived)
+		p.arrived = p.arrived[:0]
 	}
 }

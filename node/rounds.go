@@ -6,48 +6,62 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/sim"
 )
 
-// rounds lets the workers of one process run all its regions in rounds. One worker is the leader:
-// it takes the regions from the scheduler as if for one long time slice, and announces tasks. A
-// round has two tasks, advancing and settling. The other workers assist, and the leader does any
-// work that they do not take.
+// rounds lets the workers of one process advance all regions of a run together: in rounds, each of
+// which runs the safe events of one lookahead, or in speculative windows (window.go). One worker
+// is the leader: it takes the regions from the scheduler as if for one long time slice, and
+// announces tasks. The other workers assist, and the leader does any work that they do not take.
 type rounds struct {
-	// all holds the speculators in the order of scheduler.own. It is nil before the first round.
-	all []*speculator
-	// byRegion is nil for the regions of other members.
-	byRegion []*speculator
-	workers  int
-	// safeEvents is the most events that a region runs before its bound in one round.
+	// all is indexed by region. It is nil before the first round.
+	all     []*roundRegion
+	workers int
+	// safeEvents is the most events that a region runs in one round.
 	safeEvents uint64
-	allowed    allowance
-	// isPlain is set while the rounds run only safe events. plain counts the tasks of such rounds.
-	isPlain bool
-	plain   uint64
+	// mostRuns is the most steps that a region runs in the first pass of a window.
+	mostRuns int
 	// timed is set if the regions measure their wall time, from created on.
 	timed   bool
 	created time.Time
-	// preempted ends the time slice after the current round. Any goroutine may set it.
-	preempted atomic.Bool
+	// preempted ends the time slice after the current round or window, and overdue cuts that window
+	// short. Any goroutine may set them.
+	preempted, overdue atomic.Bool
 
 	_ padding
-	// edge is the time from which the events of the round will be undone. It only falls.
+	// edge is the time up to which the round or window gets. It only falls.
 	edge atomic.Int64
 
 	_ padding
-	// task numbers the tasks: odd ones advance, and even ones settle.
-	task atomic.Uint64
-	// taskTime is the argument of speculator.advance or speculator.settle.
-	taskTime sim.Time
+	// number counts the tasks. The leader raises it when it has set task, floor and end.
+	number     atomic.Uint64
+	task       task
+	floor, end sim.Time
 	// wantsHelp is set while more tasks may come at once.
 	wantsHelp atomic.Bool
 
 	_ padding
-	// reached is the time up to which rounds have committed anything. No cut may be earlier.
+	// hasNotices is set by a region that leaves notices for the next pass.
+	hasNotices atomic.Bool
+
+	_ padding
+	// reached is the time up to which anything has been committed. No cut may be earlier.
 	reached sim.Time
+	windows windows
 }
+
+// task is what the workers do for every region before they wait for each other.
+type task uint8
+
+const (
+	// settle ends a round or a window.
+	settle task = iota
+	runSafe
+	// openWindow includes the window's first pass.
+	openWindow
+	runPass
+)
 
 func (x *rounds) readEdge() sim.Time { return sim.Time(x.edge.Load()) }
 
@@ -60,18 +74,51 @@ func (x *rounds) lowerEdge(t sim.Time) {
 // isQuiet reports whether nothing uses the regions or waits for them, so that rounds can take them.
 func (c *scheduler) isQuiet() bool { return !c.pacing.hold && !c.isOccupied() }
 
+// leadRounds advances all regions from floor, the time of their first event, until they reach end,
+// are preempted or have something to report. It calls passed, unless that is nil, with each time
+// before which all is committed. It is called with mu held, and releases mu meanwhile. With mu held
+// again, it calls report, which must finish the time slices of the regions.
+func (c *scheduler) leadRounds(worker int, floor, end sim.Time, passed func(sim.Time), report func()) {
+	x, ledger, speculates := &c.rounds, c.w.team.Ledger, c.speculative
+	c.beginRounds()
+	stage := ledger.Enter(parallel.Events)
+	c.mu.Unlock()
+	// This is deferred because a handler may exit the goroutine.
+	defer func() {
+		x.dismiss()
+		x.abandon(worker)
+		c.mu.Lock()
+		c.endRounds()
+		ledger.Enter(stage)
+		report()
+	}()
+	for due := false; floor < end && !due; {
+		if speculates && !x.windows.needsRound {
+			x.runWindow(worker, floor, end)
+		} else {
+			x.runRound(worker, floor, min(floor.Add(c.w.lookahead), end))
+		}
+		floor, due = sim.Never, x.preempted.Load()
+		for _, p := range x.all {
+			floor, due = min(floor, p.earliest), due || p.mustReport
+		}
+		if passed != nil && !due { // the floor does not allow for a failure
+			passed(min(floor, end))
+		}
+	}
+}
+
 // beginRounds takes all regions for the calling worker, and calls the other workers to assist.
 func (c *scheduler) beginRounds() {
 	x := &c.rounds
 	if x.all == nil {
-		x.byRegion = make([]*speculator, c.w.regions)
 		x.workers = c.workers
 		x.created = time.Now()
 		x.safeEvents, x.timed = cmp.Or(c.slices.fixedBudget, singleRegionBudget), c.slices.fixedBudget == 0
-		x.allowed = c.w.allowance()
+		x.mostRuns = mostRuns
+		x.windows = windows{length: c.w.lookahead, needsRound: true}
 		for _, r := range c.own {
-			x.byRegion[r.id] = newSpeculator(r, x)
-			x.all = append(x.all, x.byRegion[r.id])
+			x.all = append(x.all, &roundRegion{region: r, rounds: x, spareOut: make([]*outbox, c.w.regions)})
 		}
 	}
 	for _, r := range c.own {
@@ -79,43 +126,54 @@ func (c *scheduler) beginRounds() {
 		c.ready.busy[r.id] = true
 		r.queue.FollowEvents(c.speculative)
 	}
-	x.isPlain = !c.speculative
 	c.slices.begin()
 	x.preempted.Store(false)
+	x.overdue.Store(false)
 	x.wantsHelp.Store(true)
 	c.changed()
 }
 
-// endRounds returns the regions to the scheduler, after they have settled. The caller must finish
-// their time slices.
+// endRounds returns the regions to the scheduler, after they have settled.
 func (c *scheduler) endRounds() {
 	x := &c.rounds
-	c.speculation = lbts.Speculation{Rounds: (x.task.Load() - x.plain) / 2}
-	for _, s := range x.all {
-		r := s.region
-		s.takeArrived()
+	c.speculation = x.windows.counts
+	for _, p := range x.all {
+		r := p.region
+		p.takeArrived()
 		if r.view != nil {
 			r.view.advance(r.now)
 		}
-		r.sealer.seal(&r.out)
 		r.progressEvents.Store(r.events)
 		c.ready.busy[r.id] = false
-		c.speculation = c.speculation.Plus(s.counts)
 	}
 	c.slices.running--
 	c.changed()
 }
 
-// advance starts a round in which the events before time safe need no log. The edge must be set.
-func (x *rounds) advance(worker int, safe sim.Time) {
-	x.reached = max(x.reached, safe)
-	x.lead(worker, safe)
+// runRound runs the events before end, all of which must be safe.
+func (x *rounds) runRound(worker int, floor, end sim.Time) {
+	x.begin(floor, end)
+	x.reached = max(x.reached, end)
+	x.lead(worker, runSafe)
+	x.lead(worker, settle)
+	x.windows.needsRound = x.readEdge() < end
 }
 
-// settle ends a round at a time no later than its edge.
-func (x *rounds) settle(worker int, edge sim.Time) {
-	x.reached = max(x.reached, edge)
-	x.lead(worker, edge)
+func (x *rounds) begin(floor, end sim.Time) {
+	x.floor, x.end = floor, end
+	x.edge.Store(int64(end))
+}
+
+// abandon settles the regions if a handler has exited the leader's goroutine. It calls no handler.
+func (x *rounds) abandon(worker int) {
+	switch x.task {
+	case settle:
+	case runSafe:
+		x.lead(worker, settle)
+	default:
+		x.lowerEdge(x.floor)
+		x.finishWindow(worker)
+	}
 }
 
 // claimPolls is the number of times the leader polls for other workers to claim their regions,
@@ -123,27 +181,29 @@ func (x *rounds) settle(worker int, edge sim.Time) {
 const claimPolls = 2000
 
 // lead announces the next task, and returns when the task is done for all regions.
-func (x *rounds) lead(worker int, t sim.Time) {
-	x.taskTime = t
-	if x.isPlain {
-		x.plain++
+func (x *rounds) lead(worker int, t task) {
+	x.task = t
+	number := x.number.Add(1)
+	if team := x.all[0].region.world.team; team.Ledger != nil {
+		team.Each(len(x.all), func(i int) { x.all[i].perform(number) })
+		team.Ledger.Barrier()
+		return
 	}
-	task := x.task.Add(1)
-	x.performOwn(worker, task)
+	x.performOwn(worker, number)
 	polls := 0
-	for _, s := range x.all {
-		for polls < claimPolls && s.claimed.Load() != task && x.wantsHelp.Load() {
+	for _, p := range x.all {
+		for polls < claimPolls && p.claimed.Load() != number && x.wantsHelp.Load() {
 			polls++
 		}
-		s.perform(task)
+		p.perform(number)
 	}
-	x.await(task)
+	x.await(number)
 }
 
 // await waits until the workers that have taken a task have completed it.
-func (x *rounds) await(task uint64) {
-	for _, s := range x.all {
-		for polls := 0; s.finished.Load() != task; polls++ {
+func (x *rounds) await(number uint64) {
+	for _, p := range x.all {
+		for polls := 0; p.finished.Load() != number; polls++ {
 			backOff(polls)
 		}
 	}
@@ -153,34 +213,18 @@ func (x *rounds) await(task uint64) {
 // completes the task on new goroutines, since further handlers may exit their goroutines too.
 func (x *rounds) dismiss() {
 	x.wantsHelp.Store(false)
-	task := x.task.Load()
-	for _, s := range x.all {
-		if s.claimed.Load() != task {
-			go s.perform(task)
+	number := x.number.Load()
+	for _, p := range x.all {
+		if p.claimed.Load() != number {
+			go p.perform(number)
 		}
 	}
-	x.await(task)
+	x.await(number)
 }
 
-// isUnsettled reports whether the regions have advanced, and not settled yet.
-func (x *rounds) isUnsettled() bool { return x.task.Load()%2 == 1 }
-
-func (x *rounds) performOwn(worker int, task uint64) {
+func (x *rounds) performOwn(worker int, number uint64) {
 	for k := worker; k < len(x.all); k += x.workers {
-		x.all[k].perform(task)
-	}
-}
-
-// perform does a task for the region, unless another worker has taken it.
-func (s *speculator) perform(task uint64) {
-	if s.claimed.Load() != task-1 || !s.claimed.CompareAndSwap(task-1, task) {
-		return
-	}
-	defer s.finished.Store(task)
-	if task%2 == 1 {
-		s.advance(s.rounds.taskTime)
-	} else {
-		s.settle(s.rounds.taskTime)
+		x.all[k].perform(number)
 	}
 }
 
@@ -191,9 +235,9 @@ func (c *scheduler) assist(worker int) {
 	defer c.mu.Lock()
 	x := &c.rounds
 	for seen, polls := uint64(0), 0; x.wantsHelp.Load(); polls++ {
-		if task := x.task.Load(); task != seen {
-			x.performOwn(worker, task)
-			seen, polls = task, 0
+		if number := x.number.Load(); number != seen {
+			x.performOwn(worker, number)
+			seen, polls = number, 0
 		}
 		backOff(polls)
 	}

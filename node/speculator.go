@@ -1,70 +1,64 @@
 package node
 
 import (
-	"slices"
+	"reflect"
 	"unsafe"
 
+	"github.com/simnode/simnode/node/internal/undo"
 	"github.com/simnode/simnode/sim"
 )
 
-var (
-	_ sim.Engine = (*region)(nil)
-	_ sim.Engine = (*speculator)(nil)
-)
-
-// speculator is the sim.Engine of a region while the region runs beyond its bound. It logs each
-// action that can be undone. An action that cannot be undone postpones its event: the round ends
-// before the event, which is then safe in the next round.
+// speculator runs the events of one region in a window, and is the sim.Engine of their handlers.
+// This file has the passes. The others have the actions of handlers, the view, and undo and commit.
 type speculator struct {
 	_ padding
 	// region is not embedded, so that a new action does not compile until it has its undo here.
 	region *region
+	shared *roundRegion
 	rounds *rounds
-	undoLog
-	// ownKinds is the region's table of kinds. guardedKinds replaces it during speculation, and
-	// postpones the events of kinds whose states cannot be saved.
-	ownKinds, guardedKinds []regionKind
-	// postponingKinds postpones the events of all kinds.
-	postponingKinds []regionKind
-	// unchecked is the largest ID to which an event goes straight into an outbox. It is 0 if events
-	// may need a check of their range, a large payload or an encoding.
-	unchecked uint64
-	// seenEdge is the round's edge when the region last read it.
-	seenEdge sim.Time
-	// slowAt is the time of the last event that took long in speculation. If that event was undone, it
-	// waits until it is safe.
-	slowAt sim.Time
-	// usualKept is a moving mean of the events kept in a round.
-	usualKept uint64
-	// spareOut holds, by receiving region, the outbox of the round before.
-	spareOut []*outbox
-	share
+	// copies says, by kind, how a state is saved.
+	copies []stateCopy
+	// onlySafeAt is the time of the last step that has failed or taken long. No later window runs it.
+	onlySafeAt sim.Time
+
+	// end is the time at which the window ends, unless its edge is lowered.
+	end sim.Time
+	// pass counts the passes of all windows.
+	pass uint32
+	// mostRuns limits the length of runs, and firstOfPass is its length at the start of the pass.
+	mostRuns, firstOfPass int
+	agenda
+	windowLog
+	windowView
+	post
+	_ padding
 }
 
-func newSpeculator(r *region, x *rounds) *speculator {
-	s := &speculator{
-		region:       r,
-		rounds:       x,
-		ownKinds:     r.kinds,
-		guardedKinds: slices.Clone(r.kinds),
-		spareOut:     make([]*outbox, r.world.regions),
-	}
-	s.slowAt = -1
-	if w := r.world; !w.localSends && !w.large && !r.hasWatching {
-		s.unchecked = uint64(w.scenarioEntities)
-	}
-	postpone := func(*sim.Context, unsafe.Pointer, *sim.Message) { s.postpone() }
-	for i, k := range r.world.prog.Kinds {
-		postponing := r.kinds[i]
-		postponing.start = postpone
-		postponing.handlers = slices.Repeat([]sim.Handler{postpone}, len(k.Handlers))
-		s.postponingKinds = append(s.postponingKinds, postponing)
+// stateCopy says how the states of a kind are saved.
+type stateCopy struct {
+	// layout is nil if the state fits into a run. words is then the size of the state.
+	layout *undo.Layout
+	words  int
+	// isImpossible is set for a state that cannot be saved, and onGrid if a handler can change the
+	// entity's place.
+	isImpossible, onGrid bool
+}
 
-		var how stateCopy
+func newStateCopy(t reflect.Type, onGrid bool) stateCopy {
+	layout := undo.LayoutOf(t)
+	if layout.IsFlat() && t.Size()%8 == 0 && t.Size() <= 8*smallStateWords && !onGrid {
+		return stateCopy{words: int(t.Size() / 8)}
+	}
+	return stateCopy{layout: layout, onGrid: onGrid}
+}
+
+func newSpeculator(p *roundRegion) *speculator {
+	w := p.region.world
+	s := &speculator{region: p.region, shared: p, rounds: p.rounds, onlySafeAt: -1, post: newPost(w.regions)}
+	for _, k := range w.prog.Kinds {
 		// A model's own encoding may lose something, and must not make results depend on speculation.
-		if k.Tiles || k.HasStateCodec() {
-			s.guardedKinds[i] = postponing
-		} else {
+		how := stateCopy{layout: new(undo.Layout), isImpossible: true}
+		if !k.Tiles && !k.HasStateCodec() {
 			how = newStateCopy(k.StateType(), k.Leave != nil)
 		}
 		s.copies = append(s.copies, how)
@@ -72,153 +66,188 @@ func newSpeculator(r *region, x *rounds) *speculator {
 	return s
 }
 
-// postpone ends the round before the current event. The handler runs to its end and is then undone.
-func (s *speculator) postpone() { s.reaches(s.region.now) }
+// open starts a window. No region has an event before floor, and all that was sent has arrived.
+func (s *speculator) open(floor, end sim.Time, mostRuns int) {
+	r := s.region
+	s.end, s.mostRuns = end, mostRuns
+	s.rounds.lowerEdge(s.firstObstacle(floor))
+	s.agenda.begin()
+	s.beginLog(floor)
+	s.openView(floor)
+	r.speculating = s
+	r.ctx.Seal()
+	r.ctx.Redirect(s)
+}
 
-// reaches ends the round no later than time t.
-func (s *speculator) reaches(t sim.Time) {
-	if t < s.seenEdge {
-		s.rounds.lowerEdge(t)
-		s.region.sliceEnd.Store(0)
+// firstObstacle returns the time of the first thing that the region cannot do in a window, such as
+// an input, a phase or a write that becomes visible.
+func (s *speculator) firstObstacle(floor sim.Time) sim.Time {
+	r := s.region
+	if t := min(r.inputs.at, r.steps.at); t <= floor {
+		return t
+	}
+	if p := r.world.prog; r.next() == r.now && (p.HasClaims || len(p.Tiles) > 0) {
+		return r.now // an undo would make the context forget who has won the claims of this instant
+	}
+	r.applyWrites(floor)
+	t := min(r.inputs.at, r.steps.at, r.tiles.due)
+	if s.onlySafeAt >= floor {
+		t = min(t, s.onlySafeAt)
+	}
+	return t
+}
+
+// runPass applies the notices of the pass before, and then runs all waiting steps before the edge.
+func (s *speculator) runPass() {
+	r := s.region
+	s.pass++
+	defer s.sendNotices() // a handler may exit the goroutine
+	if s.firstOfPass = len(s.runs); s.firstOfPass > 0 {
+		r.ctx.ForgetUndone()
+	}
+	if s.takeNotices(); s.hasSteps() {
+		s.runSteps()
 	}
 }
 
-// Send implements sim.Engine. Like region.Send, it is a fast path for an event that needs no checks.
-func (s *speculator) Send(to sim.EntityID, d sim.Duration, event uint16, p sim.Priority, b sim.Body) {
+// runSteps runs the waiting steps in event order. A step that fails is only postponed, since the
+// cause may be a message that has not arrived yet. All steps before it have run by then.
+func (s *speculator) runSteps() {
 	r := s.region
-	at := place(to - r.direct.first)
-	t := r.now + sim.Time(d)
-	n := len(s.pushes)
-	if to == r.self.id && !r.hasWatching {
-		at = place(r.msg.Dst).inRegion()
-	} else if uint64(at) >= r.direct.count || d < r.world.lookahead {
-		s.send(to, d, event, p, b)
-		return
-	}
-	bucket, ok := r.queue.Room(t)
-	if !ok || t <= r.now || t == sim.Never || n == cap(s.pushes) {
-		s.send(to, d, event, p, b)
-		return
-	}
-	m, e := r.queue.Add(bucket, t), r.self
-	m.Time = t
-	m.Dst = uint64(at) | r.queue.Era
-	m.Body = b
-	e.seq++
-	m.Key, m.Seq = sim.MakeKey(p, e.id), e.seq<<16|uint64(event)
-	s.pushes = s.pushes[:n+1]
-	s.pushes[n] = timed[sim.Ref]{r.now, sim.Ref{At: t, Key: m.Key, Seq: m.Seq}}
-}
-
-func (s *speculator) send(to sim.EntityID, d sim.Duration, event uint16, p sim.Priority, b sim.Body) {
-	r := s.region
-	ref := sim.Ref{At: r.now + sim.Time(d), Key: sim.MakeKey(p, r.self.id), Seq: (r.self.seq+1)<<16 | uint64(event)}
-	if w := r.world; uint64(to)-1 < s.unchecked && to != r.self.id && d >= w.lookahead && ref.At > r.now && ref.At != sim.Never {
-		if at := w.dir.find(to); at.region() != r.id && at.slot() != maxSlots {
-			r.self.seq++
-			o := s.logPost(at.region(), ref.At)
-			o.msgs, o.least = slices.Grow(o.msgs, 1)[:len(o.msgs)+1], min(o.least, ref.At)
-			m := &o.msgs[len(o.msgs)-1]
-			m.Time = ref.At
-			m.Key = ref.Key
-			m.Seq = ref.Seq
-			m.Dst = uint64(at)
-			m.Body = b
-			return
+	defer func() {
+		if cause := recover(); r.msg != nil {
+			s.postpone()
+			s.onlySafeAt = r.now
+		} else if cause != nil {
+			panic(cause) // outside a handler, this is a bug in the engine
 		}
+		s.tookQueue = true
+		if r.failure != nil {
+			s.rounds.lowerEdge(r.failure.Time)
+		}
+		r.msg, r.failure = nil, nil
+	}()
+	r.probe.Enter()
+	defer r.probe.Leave()
+	r.sliceEnd.Store(0)
+	for i := s.nextStep(); i >= 0; i = s.nextStep() {
+		st := &s.steps[i]
+		if st.status != waiting {
+			continue
+		}
+		if r.events >= r.sliceEnd.Load() && !s.mayGoOn() {
+			s.rounds.lowerEdge(st.msg.Time)
+		}
+		if st.msg.Time >= s.rounds.readEdge() {
+			break
+		}
+		s.handle(i, st)
 	}
-	queued := r.queue.Len()
-	r.send(to, d, event, p, b)
-	s.logPush(queued, ref)
 }
 
-// Schedule implements sim.Engine.
-func (s *speculator) Schedule(d sim.Duration, event uint16, p sim.Priority, b sim.Body) sim.Ref {
-	r := s.region
-	s.Send(r.self.id, d, event, p, b)
-	return sim.Ref{At: r.now.Add(d), Key: sim.MakeKey(p, r.self.id), Seq: r.self.seq<<16 | uint64(event)}
-}
+// laterPasses is the factor by which the passes after the first may exceed the limits of the log.
+const laterPasses = 2
 
-// Again implements sim.Engine.
-func (s *speculator) Again(d sim.Duration) sim.Ref {
-	queued := s.region.queue.Len()
-	ref := s.region.Again(d)
-	s.logPush(queued, ref)
-	return ref
-}
-
-// Post implements sim.Engine.
-func (s *speculator) Post(to sim.EntityID, d sim.Duration, key uint64, event uint16, b sim.Body) uint64 {
-	r := s.region
-	queued := r.queue.Len()
-	seq := r.Post(to, d, key, event, b)
-	s.logPush(queued, sim.Ref{At: r.now.Add(d), Key: key, Seq: seq})
-	return seq
-}
-
-// Cancel implements sim.Engine.
-func (s *speculator) Cancel(ref sim.Ref) bool {
-	cancelled := s.region.Cancel(ref)
-	if cancelled {
-		s.onUndo(func() { s.region.queue.Uncancel(ref) })
+// mayGoOn reports whether the log has room and the window has time, and says when to ask again.
+func (s *speculator) mayGoOn() bool {
+	r, factor := s.region, 1
+	if s.tookQueue {
+		factor = laterPasses
 	}
-	return cancelled
+	room := factor*s.mostRuns - len(s.runs)
+	r.sliceEnd.Store(r.events + uint64(max(room, 0)))
+	r.probe.AwaitReader()
+	hasRoom := room > 0 && s.states.Bytes() < factor*mostLog && len(r.obs.obs)-s.firstObservation < factor*fullObservations
+	return hasRoom && !s.rounds.overdue.Load()
 }
 
-// Publish implements sim.Engine.
-func (s *speculator) Publish(m sim.Motion, public sim.Body) {
-	r := s.region
-	if r.view == nil || !r.view.published(r.slot) {
+// handle is the body of the loop in region.handle, with a log.
+func (s *speculator) handle(i int32, st *step) {
+	r, m := s.region, &st.msg
+	slot := place(m.Dst).slot()
+	if slot >= r.ents.used || r.ents.at(slot).gen != place(m.Dst).gen() {
+		st.status = lost
+		return
+	}
+	previous := s.lastRun[slot]
+	if previous != noRun && s.isTooLate(m.Time, previous) {
+		s.rollBack(slot, m.Time)
+		s.wake(i) // a step that was undone may precede it
+		return
+	}
+	e := r.ents.at(slot)
+	record := s.beginRun(i, slot, e)
+	if e.flags&flagRemoving != 0 || (r.queue.HasCancelled() && r.queue.IsCancelled(m)) {
+		st.status = skipped
+		return
+	}
+	if e.last < r.track.checkpointedAt {
+		r.touch(slot)
+	}
+	k := &r.kinds[e.kind]
+	state, how := k.store.At(e.state), &s.copies[e.kind]
+	for word := range how.words {
+		record.state[word&(smallStateWords-1)] = *(*uint64)(unsafe.Add(state, 8*word))
+	}
+	r.slot, r.observed = slot, 0
+	r.now, r.self = m.Time, e
+	if how.layout != nil && !s.saveLarge(how, state) {
+		st.status = skipped
 		s.postpone()
 		return
 	}
-	s.logPublication()
-	r.Publish(m, public)
-}
-
-// Hide implements sim.Engine.
-func (s *speculator) Hide() {
-	r := s.region
-	if v := r.view; v != nil && v.published(r.slot) && v.marks[r.slot]&hidden == 0 {
-		s.logPublication()
+	st.status, r.msg = handled, m
+	body := &m.Body
+	if r.now >= r.load.next || r.needsSlowPath {
+		body = r.slowPath()
 	}
-	r.Hide()
+	if r.now > e.last {
+		e.last, e.zeroDelays = r.now, 0
+	}
+	r.depth = e.zeroDelays
+	r.events++
+	hash := mixHead(m, body)
+	r.ctx.Begin(r.now, e.id, &e.rng, m)
+	if hasRest(body) {
+		hash ^= mixRest(body)
+	}
+	e.digest = chain(e.digest, hash)
+	handler := k.handler(m.Event())
+	if handler == nil {
+		r.lackHandler()
+	}
+	handler(r.ctx, state, m)
+	if e.flags&flagRemoving != 0 {
+		s.logRemoval()
+	}
+	r.probe.AwaitReader()
+	r.msg = nil
 }
 
-// Spawn implements sim.Engine. The handler gets a state to fill, but no entity is added.
-func (s *speculator) Spawn(kind uint16, _ sim.Vec) (sim.EntityID, unsafe.Pointer) {
+// isTooLate reports whether a step at time t may belong before a run of its receiver. An entity's
+// steps of one instant always run in one pass, since each of them can cause one with a lower key.
+func (s *speculator) isTooLate(t sim.Time, last int32) bool {
+	ranAt := s.steps[s.runs[last].step].msg.Time
+	return ranAt > t || (ranAt == t && int(last) < s.firstOfPass)
+}
+
+// largestState is the size in bytes beyond which a state takes longer to save than a round takes.
+const largestState = 64 << 10
+
+// saveLarge saves a state that does not fit into a run, and reports whether it could.
+func (s *speculator) saveLarge(how *stateCopy, state unsafe.Pointer) bool {
 	r := s.region
-	s.postpone()
-	store := r.kinds[kind].store
-	state := store.Add()
-	s.onUndo(func() { store.Free(state) })
-	return sim.ChildID(r.self.id, r.nextSeq()), store.At(state)
-}
-
-// Remove implements sim.Engine.
-func (s *speculator) Remove() { s.postpone() }
-
-// Stop implements sim.Engine.
-func (s *speculator) Stop() { s.postpone() }
-
-// Change implements sim.Engine.
-func (s *speculator) Change(*sim.Change) { s.postpone() }
-
-// Patch implements sim.Engine.
-func (s *speculator) Patch(sim.Patch) { s.postpone() }
-
-// Self implements sim.Engine. logEvent has saved the state and the place.
-func (s *speculator) Self() (kind uint16, state unsafe.Pointer, place *sim.Vec) {
-	return s.region.Self()
-}
-
-// TouchTile implements sim.Engine. It ends the handler before the tile changes. Like any
-// failure, that postpones the event.
-func (s *speculator) TouchTile(uint32) { s.region.breach("a write to a tile cannot be undone") }
-
-// Memos implements sim.Engine. Undo drops the entity's memos, which are then derived anew.
-func (s *speculator) Memos() map[any]any {
-	r, slot := s.region, s.region.slot
-	s.onUndo(func() { delete(r.ents.memos, slot) })
-	return r.Memos()
+	if how.isImpossible || !s.states.Save(how.layout, state, largestState) {
+		return false
+	}
+	if s.states.Bytes() >= mostLog {
+		r.sliceEnd.Store(0)
+	}
+	if r.ents.used >= pipelineFrom {
+		s.prefetchSlices()
+	}
+	if how.onGrid {
+		s.logOwner()
+	}
+	return true
 }

@@ -10,8 +10,7 @@ const repeatedEvents = 16
 // tests whether a model may speculate, without calling a handler too early. The model's lookahead
 // must be above 0. Call Repeat once, before Run, and do not call Count.
 func (s *Stepper) Repeat() {
-	s.c.rounds.allowed = s.c.w.allowance()
-	s.repeater = newSpeculator(s.r, &s.c.rounds)
+	s.repeater = newSpeculator(&roundRegion{region: s.r, rounds: &s.c.rounds})
 }
 
 // runTwice runs a time slice of a repeating Stepper: the events before bound, until the region's
@@ -19,6 +18,7 @@ func (s *Stepper) Repeat() {
 func (s *speculator) runTwice(bound sim.Time, last uint64) {
 	r := s.region
 	s.rounds.preempted.Store(false)
+	s.rounds.overdue.Store(false)
 	for r.failure == nil && r.next() < bound && r.events < last {
 		if undone := s.runAndUndo(bound); undone > 0 {
 			r.sliceEnd.Store(r.events + undone)
@@ -33,19 +33,12 @@ func (s *speculator) runTwice(bound sim.Time, last uint64) {
 	}
 }
 
-// runAndUndo speculates on the next events before bound, undoes them all, and returns their number.
-func (s *speculator) runAndUndo(bound sim.Time) uint64 {
-	r := s.region
-	next := r.next()
-	if next == r.now && (r.world.prog.HasClaims || len(r.world.prog.Tiles) > 0) {
-		return 0 // an undo would make the context forget who has won the claims of this instant
-	}
-	r.applyWrites(next)
-	before := r.events
-	s.rounds.edge.Store(int64(bound))
-	s.speculate(repeatedEvents)
-	undone := r.events - before
-	r.failure = nil // a true failure happens again
-	s.endLog(0)
-	return undone
+// runAndUndo runs the next events before bound in a window, undoes them all, and returns their number.
+func (s *speculator) runAndUndo(bound sim.Time) (undone uint64) {
+	floor := s.region.next()
+	s.rounds.begin(floor, bound)
+	s.open(floor, bound, repeatedEvents)
+	defer func() { undone = s.commit(floor).undone }() // a handler may exit the goroutine
+	s.runPass()
+	return
 }

@@ -21,7 +21,7 @@ func (r watchedRegion) Preempt() { r.sliceEnd.Store(0) }
 
 // Describe implements stuck.Region.
 func (r watchedRegion) Describe(stack stuck.Stack) stuck.Call {
-	frames, inEvent := stack.Inside("node.(*region).handle", "node.(*region).deliver")
+	frames, inEvent := stack.Inside("node.(*region).handle", "node.(*region).deliver", "node.(*speculator).handle")
 	unnamed := fmt.Sprintf("an event in region %d", r.id)
 	switch {
 	case !inEvent && len(stack) >= deepStack:

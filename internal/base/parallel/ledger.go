@@ -172,6 +172,16 @@ func (l *Ledger) EndSlice(region int) {
 	l.stage = Scheduler
 }
 
+// barrierTime is what spinning workers lose by waiting for each other once, beyond their tasks.
+const barrierTime = 5 * time.Microsecond
+
+// Barrier books that all workers have waited for each other after the tasks of a Team.
+func (l *Ledger) Barrier() {
+	for i := 1; i < len(l.estimates); i++ {
+		l.estimates[i].Times[l.stage] += barrierTime
+	}
+}
+
 // SetNeighbours sets which regions each region must wait for after a window. The default, nil,
 // means all regions. SetNeighbours must follow EndWindow, with no time slice in between.
 func (l *Ledger) SetNeighbours(neighbours [][]int) { l.neighbours = neighbours }

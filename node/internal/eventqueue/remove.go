@@ -20,8 +20,19 @@ func (q *Queue) Cancel(event sim.Ref, now sim.Time) bool {
 	return true
 }
 
+// CancelTaken is Cancel for an event that has not run, and that the caller holds outside the queue.
+func (q *Queue) CancelTaken(event sim.Ref) bool { return q.Cancel(event, event.At-1) }
+
+// Uncancel takes the mark off an event, and reports whether it was cancelled.
+func (q *Queue) Uncancel(event sim.Ref) bool { return q.unmark(eventID{event.Key, event.Seq}) }
+
 // IsCancelled reports whether a queued event has been cancelled.
-func (q *Queue) IsCancelled(m *sim.Message) bool { return q.cancelled.has(m) }
+func (q *Queue) IsCancelled(m *sim.Message) bool {
+	return q.marks[eventID{m.Key, m.Seq}.hash()] > 0 && q.cancelled.has(m)
+}
+
+// HasCancelled reports whether any event is marked as cancelled.
+func (q *Queue) HasCancelled() bool { return len(q.cancelled) > 0 }
 
 // cancelledSet holds the times of the events that were cancelled but are still queued.
 type cancelledSet map[eventID]sim.Time

@@ -99,13 +99,6 @@ func (q *Queue) popShort(bound sim.Time) *sim.Message {
 	return &q.popped
 }
 
-// removeShort removes entry i of the list.
-func (q *Queue) removeShort(i int) {
-	removed := q.late[i]
-	copy(q.late[i:], q.late[i+1:])
-	q.shorten(removed)
-}
-
 // shorten drops the last entry of the list, and frees the event that has left it.
 func (q *Queue) shorten(removed lateRef) {
 	q.lateFree = append(q.lateFree, removed.i)

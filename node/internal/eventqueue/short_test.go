@@ -16,14 +16,11 @@ func TestAQueueThatSwellsAndShrinksKeepsItsOrder(t *testing.T) {
 	for seq := range uint64(40_000) {
 		m := sim.Message{Time: now + sim.Time(r.IntN(500))*sim.Time(sim.Second), Key: r.Uint64N(3), Seq: seq}
 		switch isSwelling := seq/2000%2 == 0; {
-		case r.IntN(10) == 0:
-			q.Push(&m)
-			q.Unpush(sim.Ref{At: m.Time, Key: m.Key, Seq: m.Seq})
 		case q.Len() == 0 || isSwelling == (r.IntN(5) < 3):
 			q.Push(&m)
 			plain.push(m)
 		default:
-			q.Unpop(new(*q.Pop(sim.Never)), false)
+			q.PutBack(new(*q.Take(sim.Never)))
 			want, _ := plain.pop(sim.Never)
 			if got := q.Pop(sim.Never); *got != want {
 				t.Fatalf("got %+v, want %+v", got, want)

@@ -58,3 +58,20 @@ func TestDays(t *testing.T) {
 		check(t, sim.Duration(width), sim.Time(rapid.Int64Range(0, math.MaxInt64).Draw(t, "time")))
 	})
 }
+
+func TestDaysFollowTheEvents(t *testing.T) {
+	const pending = 16_384
+	q, r := New(sim.Microsecond), sim.NewRand(1, 1)
+	q.FollowEvents(true)
+	for i := range uint64(pending) {
+		q.Push(&sim.Message{Time: sim.Time(r.ExpDuration(sim.Second)), Seq: i})
+	}
+	for range 20 * pending {
+		m := *q.Pop(sim.Never)
+		m.Time += sim.Time(r.ExpDuration(sim.Second))
+		q.Push(&m)
+	}
+	if per := q.Width().Seconds() * pending; per < 200 || per > 1200 {
+		t.Errorf("a day of %v holds %.0f events, want 200 to 1200", q.Width(), per)
+	}
+}

@@ -99,7 +99,7 @@ type sliceHeader struct {
 	len, cap uintptr
 }
 
-// Mark returns the position to which Restore goes back.
+// Mark returns a position for Restore.
 func (g *Log) Mark() int { return len(g.blocks) }
 
 // Bytes returns the size of the log.
@@ -111,7 +111,7 @@ func (g *Log) Bytes() int {
 // since a model may lengthen the slice in place.
 //
 // Save gives up and reports false if the value has more than limit bytes. The value must then not
-// change before the next Restore.
+// change, or not be restored.
 func (g *Log) Save(l *Layout, p unsafe.Pointer, limit int) bool {
 	return g.save(l, p, 1, len(g.data)+limit)
 }
@@ -156,21 +156,24 @@ func (l *Layout) Prefetch(p unsafe.Pointer) {
 	}
 }
 
-// Restore restores all memory that was saved since a mark, and truncates the log to the mark.
-func (g *Log) Restore(mark int) {
-	for i := len(g.blocks) - 1; i >= mark; i-- {
+// Restore restores the memory that was saved between two marks. The log keeps its length.
+func (g *Log) Restore(from, to int) {
+	data, pointers := g.data, g.pointers
+	if to < len(g.blocks) {
+		data, pointers = data[:g.blocks[to].data], pointers[:g.blocks[to].pointers]
+	}
+	for i := to - 1; i >= from; i-- {
 		b := g.blocks[i]
-		was := g.data[b.data:]
+		was := data[b.data:]
 		// Unchanged memory is not written: it may be a table that other regions are reading.
 		if now := unsafe.Slice((*byte)(b.address), len(was)); !bytes.Equal(now, was) {
-			for _, p := range g.pointers[b.pointers:] {
+			for _, p := range pointers[b.pointers:] {
 				*p.address = p.was // unlike copy, this assignment has a write barrier
 			}
 			copy(now, was)
 		}
-		g.data, g.pointers = g.data[:b.data], g.pointers[:b.pointers]
+		data, pointers = data[:b.data], pointers[:b.pointers]
 	}
-	g.blocks = g.blocks[:mark]
 }
 
 // Clear empties the log.

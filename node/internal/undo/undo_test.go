@@ -64,7 +64,7 @@ func TestRestoreGoesBackToAnyMark(t *testing.T) {
 			runtime.GC() // the log alone holds what was replaced
 		}
 		back := r.IntN(len(marks))
-		log.Restore(marks[back])
+		log.Restore(marks[back], log.Mark())
 		if s.text() != texts[back] {
 			t.Fatalf("round %d: %s\nwant %s", round, s.text(), texts[back])
 		}

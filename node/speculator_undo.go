@@ -1,0 +1,300 @@
+package node
+
+import (
+	"cmp"
+	"slices"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/geo/places"
+	"github.com/simnode/simnode/node/internal/undo"
+	"github.com/simnode/simnode/sim"
+)
+
+// windowLog holds what the steps of a window have done. Its lists only grow until the commit, and an
+// entry that was undone is marked.
+type windowLog struct {
+	runs []run
+	// lastRun holds, by slot, the entity's last run that has not been undone, or noRun.
+	lastRun []int32
+	states  undo.Log
+	// later holds the events after the window, with their receivers' regions. One that was undone has
+	// the time Never.
+	later         []sim.Message
+	effects       []effect
+	cancellations []sim.Ref
+	undone        uint64
+
+	// These hold the region's values from before the window.
+	firstEvent       uint64
+	firstObservation int
+	committedNow     sim.Time
+	binEnd           sim.Time
+}
+
+// noRun is an index in windowLog.runs that stands for none.
+const noRun = -1
+
+// run is one turn of a step, with its receiver as it was before.
+type run struct {
+	header entity
+	// state holds a copy of a small state.
+	state [smallStateWords]uint64
+	step  int32
+	// previous is the entity's run before this one, or noRun.
+	previous int32
+	// from says where the run's entries begin. They end where those of the next run begin.
+	from logLengths
+}
+
+const smallStateWords = 4
+
+// logLengths holds the lengths of the lists of a window.
+type logLengths struct{ states, later, effects, observations, queries int32 }
+
+// effect is an action of a handler that an undo must take back.
+type effect struct {
+	kind          effectKind
+	index, region int32
+}
+
+type effectKind uint8
+
+const (
+	undoneEffect effectKind = iota
+	sentHere                // index is the step
+	sentAway                // index is the number of the event that region was told
+	cancelled               // index is in cancellations
+	spawned                 // index is the child's slot
+	removed                 // index is the slot
+	changedOwner            // index is in windowView.owners
+)
+
+func (s *speculator) beginLog(floor sim.Time) {
+	r := s.region
+	s.firstEvent, s.firstObservation = r.events, len(r.obs.obs)
+	s.committedNow, s.binEnd = r.now, r.load.holdBin(floor, r.events)
+	s.coverSlots()
+}
+
+func (s *speculator) coverSlots() {
+	for len(s.lastRun) < int(s.region.ents.used) {
+		s.lastRun = append(s.lastRun, noRun)
+	}
+}
+
+func (s *speculator) lengths() logLengths {
+	return logLengths{
+		int32(s.states.Mark()), int32(len(s.later)), int32(len(s.effects)),
+		int32(len(s.region.obs.obs)), int32(len(s.queries)),
+	}
+}
+
+// beginRun logs that the entity in a slot takes a step. The caller must save the state.
+func (s *speculator) beginRun(step int32, slot uint32, e *entity) *run {
+	n := len(s.runs)
+	s.runs = slices.Grow(s.runs, 1)[:n+1]
+	x := &s.runs[n]
+	x.header = *e
+	x.step, x.previous = step, s.lastRun[slot]
+	x.from = s.lengths()
+	s.lastRun[slot] = int32(n)
+	return x
+}
+
+// rollBack undoes the runs of the entity in a slot from time t on, with all that they have caused in
+// this region. Their steps wait again.
+func (s *speculator) rollBack(slot uint32, t sim.Time) {
+	for i := s.lastRun[slot]; i != noRun; i = s.lastRun[slot] {
+		x := &s.runs[i]
+		st := &s.steps[x.step]
+		if st.msg.Time < t {
+			return
+		}
+		s.lastRun[slot] = x.previous
+		if st.status == handled {
+			s.undoRun(slot, i)
+		}
+		s.wake(x.step)
+	}
+}
+
+// undoRun undoes an entity's last run.
+func (s *speculator) undoRun(slot uint32, i int32) {
+	r, x := s.region, &s.runs[i]
+	from, to := x.from, s.lengths()
+	if int(i)+1 < len(s.runs) {
+		to = s.runs[i+1].from
+	}
+	s.undone++
+	e := r.ents.at(slot)
+	*e = x.header
+	if words := s.copies[e.kind].words; words > 0 {
+		copy(unsafe.Slice((*uint64)(r.kinds[e.kind].store.At(e.state)), words), x.state[:])
+	}
+	s.states.Restore(int(from.states), int(to.states))
+	delete(r.ents.memos, slot)
+	for k := from.later; k < to.later; k++ {
+		s.later[k].Time = sim.Never
+	}
+	for k := from.observations; k < to.observations; k++ {
+		r.obs.obs[k].Time = sim.Never
+	}
+	for k := from.queries; k < to.queries; k++ {
+		s.queries[k].at = undoneQuery
+	}
+	for k := to.effects - 1; k >= from.effects; k-- {
+		s.undoEffect(s.effects[k])
+		s.effects[k].kind = undoneEffect
+	}
+}
+
+func (s *speculator) undoEffect(x effect) {
+	switch x.kind {
+	case sentHere:
+		s.revoke(x.index)
+	case sentAway:
+		n := s.noticesFor(int(x.region))
+		n.revoked = append(n.revoked, x.index)
+	case cancelled:
+		s.region.queue.Uncancel(s.cancellations[x.index])
+	case spawned:
+		s.unspawn(uint32(x.index))
+	case changedOwner:
+		s.restoreOwner(&s.owners[x.index])
+	}
+}
+
+// revoke takes back a step whose cause was undone.
+func (s *speculator) revoke(i int32) {
+	if st := &s.steps[i]; st.status == handled || st.status == skipped {
+		s.rollBack(place(st.msg.Dst).slot(), st.msg.Time)
+	}
+	s.steps[i].status = revoked
+}
+
+// unspawn deletes a child. Whoever has learned its ID will be undone too, and the slot's new
+// generation keeps their events from another entity meanwhile.
+func (s *speculator) unspawn(slot uint32) {
+	r := s.region
+	s.rollBack(slot, 0)
+	e := r.ents.at(slot)
+	r.kinds[e.kind].store.Free(e.state)
+	r.world.dir.forget(e.id)
+	r.ents.remove(slot)
+}
+
+// commit ends the window. It undoes the steps from the edge on, and does what the others would have
+// done to the queue, the outboxes and the view.
+func (s *speculator) commit(edge sim.Time) tally {
+	r := s.region
+	for i := len(s.runs) - 1; i >= 0 && edge < s.end; i-- {
+		s.rollBack(place(s.steps[s.runs[i].step].msg.Dst).slot(), edge)
+	}
+	s.endPost()
+	s.commitView(edge)
+	t := tally{kept: s.commitSteps(edge), undone: s.undone, savedBytes: uint64(s.states.Bytes())}
+	s.commitLater()
+	s.commitObservations()
+	for _, x := range s.effects {
+		if x.kind == removed {
+			r.remove(uint32(x.index), r.ents.at(uint32(x.index)))
+		}
+	}
+	s.fileEntries()
+
+	if len(s.runs) > 0 {
+		r.ctx.ForgetUndone()
+	}
+	r.ctx.Redirect(r)
+	r.speculating, r.events = nil, s.firstEvent+t.kept
+	s.states.Clear()
+	s.runs, s.later = s.runs[:0], s.later[:0]
+	s.effects, s.cancellations = s.effects[:0], s.cancellations[:0]
+	s.undone = 0
+	return t
+}
+
+// commitSteps queues the steps from the edge on, and returns the number of steps that were handled.
+func (s *speculator) commitSteps(edge sim.Time) (kept uint64) {
+	r, now := s.region, s.committedNow
+	for i := range s.steps {
+		st := &s.steps[i]
+		m := &st.msg
+		if slot := place(m.Dst).slot(); int(slot) < len(s.lastRun) {
+			s.lastRun[slot] = noRun
+		}
+		switch {
+		case st.status == handled:
+			kept, now = kept+1, max(now, m.Time)
+			if m.Time >= s.binEnd {
+				r.load.countAhead(m.Time)
+			}
+		case st.status == revoked || st.caused >= edge:
+		case m.Time >= edge && st.caused == fromQueue:
+			r.queue.PutBack(m)
+			continue
+		case m.Time >= edge:
+			r.queue.Push(m)
+			continue
+		case !r.queue.Uncancel(sim.Ref{Key: m.Key, Seq: m.Seq}):
+			r.dropped++
+		}
+		r.freeBlob(m)
+	}
+	r.now = now
+	r.load.releaseBin(s.binEnd)
+	return kept
+}
+
+func (s *speculator) commitLater() {
+	r := s.region
+	for i := range s.later {
+		m := &s.later[i]
+		if region := place(m.Dst).region(); region == r.id && m.Time != sim.Never {
+			r.queue.Push(m)
+		} else {
+			r.post(region, false, m)
+		}
+	}
+}
+
+// commitObservations drops the observations that were undone, and sorts the others by time.
+func (s *speculator) commitObservations() {
+	b, first := s.region.obs, s.firstObservation
+	own := b.obs[first:]
+	if s.undone > 0 {
+		own = slices.DeleteFunc(own, func(o sim.Observation) bool { return o.Time == sim.Never })
+		b.obs = b.obs[:first+len(own)]
+	}
+	for i := 1; i < len(own); i++ {
+		if own[i].Time < own[i-1].Time {
+			sortByTime(own, i)
+			break
+		}
+	}
+	if b.sieves == nil {
+		return
+	}
+	at, _ := slices.BinarySearch(b.placed, first)
+	b.placed = b.placed[:at]
+	for i := range own {
+		if own[i].Op == places.Op {
+			b.placed = append(b.placed, first+i)
+		}
+	}
+}
+
+// sortByTime is a stable sort of a list whose first n are in order. They are those of
+// the first pass, and so nearly all.
+func sortByTime(list []sim.Observation, n int) {
+	rest := slices.Clone(list[n:])
+	slices.SortStableFunc(rest, func(a, b sim.Observation) int { return cmp.Compare(a.Time, b.Time) })
+	for to := len(list) - 1; len(rest) > 0; to-- {
+		if last := len(rest) - 1; n > 0 && list[n-1].Time > rest[last].Time {
+			n--
+			list[to] = list[n]
+		} else {
+			list[to], rest = rest[last], rest[:last]
+		}
+	}
+}
