@@ -6,8 +6,8 @@ import (
 	"github.com/simnode/simnode/lbts"
 )
 
-// If a run's windows hold too little work and its model allows speculation, the run tries
-// speculation before it falls back to one region. Whether speculative rounds pay off depends on the
+// If a run's lookaheads hold too little work for its workers and its model allows speculation, the
+// run tries that before it falls back to fewer regions. Whether speculation pays off depends on the
 // machine, so the decision is based on wall time.
 
 const (
@@ -46,7 +46,7 @@ const (
 	windowTime = time.Microsecond
 	// waitingEventTime is what conservative regions lose for each event in such a window.
 	waitingEventTime = 200 * time.Nanosecond
-	// roundTime is what a round adds to the time for which a region is busy.
+	// roundTime is what a speculative window adds to the time for which a region is busy.
 	roundTime = 4 * time.Microsecond
 	// leastLoss is the wall time that speculation may lose on top of the cost of changing regions.
 	// It keeps a single pause of a worker from ending speculation.
@@ -60,7 +60,7 @@ type Chooser struct {
 	Workers int
 	// MostRegions is the largest number of regions.
 	MostRegions int
-	// SpeculativeRegions is the best number of regions for rounds.
+	// SpeculativeRegions is the best number of regions for speculation.
 	SpeculativeRegions int
 	// MaySpeculate is set if the run may choose to speculate.
 	MaySpeculate bool
@@ -86,7 +86,7 @@ type Period struct {
 	Layout
 	Work
 	Speculation lbts.Speculation
-	// SavedBytes is the size of the large states that rounds have saved.
+	// SavedBytes is the size of the large states that speculation has saved.
 	SavedBytes uint64
 	// AllEvents counts the events since the start of the run.
 	AllEvents uint64
@@ -105,7 +105,7 @@ type Period struct {
 	Changes int
 	// Rest is the simulated time that is left, as a multiple of the period.
 	Rest float64
-	// InRounds is the wall time of the rounds.
+	// InRounds is the wall time for which the regions have advanced together.
 	InRounds time.Duration
 	// StateBytes returns the usual size of a state, which takes time to find.
 	StateBytes func() uint64
@@ -129,11 +129,11 @@ func (c *Chooser) Review(p Period) Verdict {
 	switch sparse := c.isSparse(p); {
 	case p.Speculative && !sparse:
 		v.Speculative = false
-	case p.Speculative && !c.roundsBeatWaiting(p):
+	case p.Speculative && !c.speculationBeatsWaiting(p):
 		v.Speculative = false
 		c.giveUp(p)
 	case p.Speculative && p.Movable:
-		return c.reviewRounds(p)
+		return c.reviewSpeculation(p)
 	case p.Speculative:
 		c.tries = max(c.tries-1, 0)
 	case !sparse || !c.MaySpeculate || p.AllEvents < c.retryAt:
@@ -143,12 +143,17 @@ func (c *Chooser) Review(p Period) Verdict {
 	case p.Size < SmallSize && !p.hasSlowEvents():
 	case p.Movable && p.repays(p.Busy/4) && c.Costs.SavesCheaply(p.Work, p.StateBytes()):
 		v.Layout = Layout{Regions: c.SpeculativeRegions, Speculative: true}
+	default:
+		return c.reviewRegions(p)
 	}
 	return v
 }
 
-// isSparse reports whether conservative regions would mostly wait for each other.
-func (c *Chooser) isSparse(p Period) bool { return c.BestRegions(p.Work, p.Regions) == 1 }
+// isSparse reports whether conservative regions would leave workers idle, since a lookahead lacks a
+// share of work for each.
+func (c *Chooser) isSparse(p Period) bool {
+	return c.BestRegions(p.Work, p.Regions) == 1 || p.shares()/max(p.Windows, 1) < uint64(c.SpeculativeRegions)
+}
 
 // reviewRegions judges the number of conservative regions.
 func (c *Chooser) reviewRegions(p Period) Verdict {
@@ -221,26 +226,33 @@ func (c *Chooser) BestRegions(w Work, now int) int {
 	return regions
 }
 
-// roundsBeatWaiting reports whether the same regions would have been slower without speculation.
-func (c *Chooser) roundsBeatWaiting(p Period) bool {
+// speculationBeatsWaiting reports whether the same regions would have been slower without speculation.
+func (c *Chooser) speculationBeatsWaiting(p Period) bool {
 	waiting := time.Duration(p.Windows)*windowTime + time.Duration(p.Events)*waitingEventTime
 	savesCheaply := c.Costs.saving(p.SavedBytes) <= max(waiting, p.Busy/savingShare)
 	return savesCheaply && p.Speculation.BeatsWaiting(p.Events)
 }
 
-// reviewRounds compares the rounds of a period with what one region would have taken.
-func (c *Chooser) reviewRounds(p Period) Verdict {
+// reviewSpeculation compares a speculative period with what the best conservative regions would
+// have taken.
+func (c *Chooser) reviewSpeculation(p Period) Verdict {
 	v := Verdict{Layout: p.Layout}
-	alone := c.timeAlone(p)
-	switch lost := p.InRounds - alone; {
-	case v.Regions > c.SpeculativeRegions && 2*alone > p.InRounds && p.repays(p.InRounds/5):
+	regions, waiting := 1, c.timeAlone(p)
+	if n := c.BestRegions(p.Work, p.Regions); n > 1 {
+		shared := waiting/time.Duration(min(n, c.Workers)) + time.Duration(p.Windows)*c.Costs.Meeting
+		if shared < waiting {
+			regions, waiting = n, shared
+		}
+	}
+	switch lost := p.InRounds - waiting; {
+	case v.Regions > c.SpeculativeRegions && 2*waiting > p.InRounds && p.repays(p.InRounds/5):
 		v.Regions = c.SpeculativeRegions
 	case lost <= 0:
 		v.Settled = true
 	case lost >= leastLoss+p.changeTime() && p.repays(lost):
 		v.Regions = min(v.Regions, c.SpeculativeRegions) / 2
-		if v.Regions <= 1 || 2*alone < p.InRounds {
-			v.Layout = Layout{Regions: 1}
+		if v.Regions <= regions || 2*waiting < p.InRounds {
+			v.Layout = Layout{Regions: regions}
 			c.giveUp(p)
 		}
 	}

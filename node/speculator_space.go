@@ -24,7 +24,7 @@ func (s *speculator) See(id sim.EntityID) (sim.Seen, bool) {
 }
 
 func (s *speculator) SeeNear(id sim.EntityID, radius float64, kinds sim.KindSet) (sim.Seen, bool) {
-	return s.region.SeeNear(id, radius, kinds)
+	return s.look(min(radius, s.region.sight()), kinds, id).SeeNear(id, radius, kinds)
 }
 
 func (s *speculator) Near(radius float64, kinds sim.KindSet) []sim.Seen {
