@@ -264,6 +264,7 @@ func (c *compiler) defineKinds() {
 		c.limits.allowStops(c.hasPart("roads") && !c.doc.Section("end").Exists())
 	}
 	c.limits.giveHints()
+	c.declareSeen()
 	c.findUnseen()
 }
 

@@ -70,6 +70,7 @@ func (s *scope) namedItem(text *script.Expr, to script.Type, at script.Place) *s
 		}
 		return item.Handle(nil)
 	}}
+	e.Source = platformSource(s.compiler.kindsOfKeys)
 	return e.From(text)
 }
 

@@ -16,7 +16,8 @@ import (
 
 func contactType() reflect.Type { return reflect.TypeFor[Contact]() }
 
-func (s *scope) glance() *derived {
+func (s *scope) glance(of *script.Expr) *derived {
+	s.template.looksUp(of)
 	s.compiler.noteInput(settingInput{name: "another platform", drifts: true})
 	g := &derived{math.Inf(1), s.at.Path()}
 	s.template.glances = append(s.template.glances, g)
@@ -52,7 +53,7 @@ func (s *scope) follow(e, of *script.Expr) func(*script.Frame) sim.Time {
 
 // contact compiles the Contact of a platform that must exist.
 func (s *scope) contact(of *script.Expr, at script.Place) *script.Expr {
-	s.glance()
+	s.glance(of)
 	memory := s.compiler.scripts.Reserve(int(contactType().Size() / 8))
 	e := &script.Expr{Type: script.Type{Kind: script.Record, Layout: s.compiler.common.layoutOf(contactType())}}
 	e.Record = func(f *script.Frame) unsafe.Pointer {
@@ -102,8 +103,8 @@ func (s *scope) positionOf(of *script.Expr, at script.Place) *script.Expr {
 
 func (s *scope) exists(c *script.Call) *script.Expr {
 	c.Takes("platform")
-	s.glance()
 	arg := c.Arg("platform", platformType())
+	s.glance(arg)
 	of := arg.Handle
 	e := &script.Expr{Type: boolType(), Bool: func(f *script.Frame) bool {
 		_, ok := platformOf(f).seeAny(sim.EntityID(of(f)))
@@ -141,7 +142,7 @@ func (s *scope) end(e *script.Expr) end {
 			return sim.Motion{}, false
 		}
 		return *seen.Motion, true
-	}, s.glance()}
+	}, s.glance(e)}
 }
 
 func (s *scope) distance(call *script.Call) *script.Expr {

@@ -131,7 +131,7 @@ func (t *template) acceptMessage(a *acceptance, m *MessageType) {
 		f.add(argument{Field: layout.Fields[i]}, nil).describe(&layout.Fields[i])
 	}
 	m.bounded = append(m.bounded, &layout)
-	c.messages.sentByParts[m] = true
+	c.messages.noteSentByPart(m)
 	arrived := Signal[Message]{t.outside.addSignal(m.Name, "this message has arrived as an external input", &layout)}
 	arrived.Keep()
 	c.deferred.last = append(c.deferred.last, func() {

@@ -33,6 +33,7 @@ func (mt *messageTypes) read() {
 				Doc:    "the platform that created it",
 				Type:   platformType(),
 				Offset: unsafe.Offsetof(Message{}.Sender),
+				Cell:   script.NewCell(platformType()),
 			},
 			{
 				Name:   "sent",
@@ -62,6 +63,14 @@ func (mt *messageTypes) read() {
 			mt.noteMaker(t)
 			return t.compile(call)
 		}))
+	}
+}
+
+// noteSentByPart notes that a part or an input makes messages of a type, with any values.
+func (mt *messageTypes) noteSentByPart(t *MessageType) {
+	mt.sentByParts[t] = true
+	for _, f := range t.layout.Fields {
+		f.Cell.MayHold(&script.Expr{Type: f.Type})
 	}
 }
 
@@ -125,6 +134,8 @@ func (t *MessageType) compile(c *script.Call) *script.Expr {
 	fields := t.layout.Fields[standardFields:]
 	c.Takes(t.Fields()...)
 	t.made = append(t.made, c.Place)
+	maker := c.Scope().(*scope).template
+	t.layout.Fields[0].Cell.MayHold(&script.Expr{Type: platformType(), Source: platformSource(maker.kinds)})
 	memory := c.Reserve(int(t.layout.Size / 8))
 	var stores []func(*script.Frame)
 	isSteady := true

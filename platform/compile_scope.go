@@ -143,6 +143,7 @@ func (s *scope) own(name string) *script.Expr {
 			s.compiler.names.refuseIfHiding(name)
 			s.template.readsParent = s.template.readsParent || name == "parent"
 			e := s.compiler.noteAttribute(name, a.compile(s.compiler))
+			e.Source = s.template.sourceOf(name)
 			s.notePlaceName(name, e)
 			return s.template.notingAssignments(e)
 		}

@@ -74,6 +74,7 @@ func (t *template) addAudience(v *watcher) {
 		a.kinds |= by.kind.Set()
 		return
 	}
+	a.kindsOfFew |= by.kind.Set()
 	a.few = append(a.few, by.ids...)
 	slices.Sort(a.few)
 	a.few = slices.Compact(a.few)

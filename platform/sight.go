@@ -122,7 +122,7 @@ func (s *selection) admits(side, groups uint32) bool {
 	return (s.sides == 0 || s.sides>>side&1 != 0) && (s.groups == 0 || s.groups&groups != 0)
 }
 
-// Near returns the chosen platforms within a radius that Slot.Looks has declared, ordered by
+// Near returns the chosen platforms within a radius that the part has declared, ordered by
 // distance and ID. They are seen as they published themselves a lookahead ago, moved on to now. The
 // result is valid until the handler returns.
 func (p *Platform) Near(radius float64, whom Selection) []sim.Seen {
@@ -205,6 +205,19 @@ func (p *Platform) See(id sim.EntityID) (sim.Seen, bool) {
 		return sim.Seen{}, false
 	}
 	return p.seeAtStart(id, n), true
+}
+
+// SeeNear is See for a platform that must also be within a radius, and of a template that a selection
+// includes. Matches tests the rest of the selection.
+func (p *Platform) SeeNear(id sim.EntityID, radius float64, whom Selection) (sim.Seen, bool) {
+	kinds := whom.kindsIn(p.world)
+	if p.berthOf(id) < 0 && p.context.Now() >= sim.Time(max(p.world.lookahead, 1)) {
+		return p.context.SeeNear(id, radius, kinds)
+	}
+	if s, ok := p.See(id); ok && s.Distance <= radius && kinds>>s.Kind&1 != 0 {
+		return s, true
+	}
+	return sim.Seen{}, false
 }
 
 // seeAtStart returns a listed platform at rest where it starts.

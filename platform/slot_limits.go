@@ -15,7 +15,20 @@ func (s *Slot) Moves(speed float64) {
 
 // Looks declares how far the part looks with Platform.Near and Platform.See, in metres. Infinity
 // stands for the whole space, and makes every region hold a copy of every platform.
-func (s *Slot) Looks(radius float64) { s.template.looks.raise(radius, s.at.Path()) }
+func (s *Slot) Looks(radius float64) {
+	s.template.looks.raise(radius, s.at.Path())
+	s.template.looksAtChosen(math.Inf(1), Selection{}) // See has the whole range of the template
+}
+
+// LooksAt is Looks for a part that calls only Platform.Near and Platform.SeeNear, with these
+// selections. Regions need no copies of other platforms for it. If it looks at others after all, the
+// results are the same, but the run may have to roll back once.
+func (s *Slot) LooksAt(radius float64, whom ...Selection) {
+	s.template.looks.raise(radius, s.at.Path())
+	for _, chosen := range whom {
+		s.template.looksAtChosen(radius, chosen)
+	}
+}
 
 // Hides declares that the part calls Platform.Hide. Conditions on other platforms then stay exact
 // while its platform is dormant, for which they need the whole space as their range.

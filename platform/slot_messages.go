@@ -35,7 +35,7 @@ func DefineMessage(s *Slot, name string) *MessageType {
 }
 
 // Sends declares that the part makes messages of a type.
-func (s *Slot) Sends(t *MessageType) { s.compiler.messages.sentByParts[t] = true }
+func (s *Slot) Sends(t *MessageType) { s.compiler.messages.noteSentByPart(t) }
 
 // MessageField returns an accessor for the named field in messages of type t, if the field exists
 // and holds a T. T is bool, float64 in a base unit, sim.Vec or a handle.

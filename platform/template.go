@@ -105,6 +105,8 @@ type template struct {
 	// looks is how far its platforms can see. glances holds the ranges that its scripts need.
 	looks   derived
 	glances []*derived
+	// sights says at whom they look.
+	sights []look
 	// listed is set if an entry of platforms names it, and spawned if a part or rule can make one.
 	moves, listed, spawned bool
 	// spawnedOften is set if a rule with rate or every makes them, or a while loop.

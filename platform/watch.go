@@ -2,6 +2,7 @@ package platform
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/simnode/simnode/internal/rules/script"
@@ -71,9 +72,9 @@ func (v *watcher) isConcerned(p *Platform, other sim.EntityID) bool {
 // audience is the watchers that the platforms of a template must tell of a change.
 type audience struct {
 	// kinds are found by a query, and few by their IDs, which is faster in a crowd.
-	kinds sim.KindSet
-	few   []sim.EntityID
-	reach float64
+	kinds, kindsOfFew sim.KindSet
+	few               []sim.EntityID
+	reach             float64
 	// rolls lists those that follow it anywhere. Unlike a query, a roll has the dormant ones too.
 	rolls []*Roll
 }
@@ -91,7 +92,7 @@ func (p *Platform) tellWatchers() {
 		}
 	}
 	for _, id := range a.few {
-		if s, ok := p.context.See(id); ok && s.Distance <= a.reach {
+		if _, ok := p.context.SeeNear(id, a.reach, a.kindsOfFew); ok {
 			w.told.Send(p.context, id, w.lookahead, sim.None{})
 		}
 	}
@@ -182,6 +183,7 @@ func (s *Slot) Watch(z Zone) *Watch {
 		radius:   z.Radius,
 		told:     timedWith(s.label(), w.told),
 	})
+	s.template.looksAtChosen(math.Inf(1), z.Whom)
 	w.wake = DefineForecast(s, "crossing", w.woken)
 	s.OnStart(w.restart)
 	s.OnSwitch(func(p *Platform, _ bool) { w.restart(p) })
@@ -286,7 +288,8 @@ func (w *Watch) retest(p *Platform, s *watching) {
 }
 
 func (w *Watch) look(p *Platform, s *watching, id sim.EntityID) (other sim.Seen, stays bool) {
-	if other, ok := p.context.See(id); ok && w.slot.Working(p) && p.Matches(w.zone.Whom, &other) {
+	other, ok := p.context.SeeNear(id, math.Inf(1), w.zone.Whom.kindsIn(p.world))
+	if ok && w.slot.Working(p) && p.Matches(w.zone.Whom, &other) {
 		stays = w.test(p, s, id, &other)
 		return other, stays
 	}

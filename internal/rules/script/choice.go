@@ -125,6 +125,7 @@ func oneOf(at Place, index *Expr, values []*Expr) *Expr {
 		e.Bool = func(f *Frame) bool { return chosen(f).Bool(f) }
 	case Handle:
 		e.Handle = func(f *Frame) uint64 { return chosen(f).Handle(f) }
+		e.copies(values...)
 	case Position:
 		e.Vec = func(f *Frame) sim.Vec { return chosen(f).Vec(f) }
 	case Record:
@@ -141,4 +142,48 @@ func oneOf(at Place, index *Expr, values []*Expr) *Expr {
 		return at.Report("use an if statement", "%v cannot be chosen", e.Type)
 	}
 	return e.From(append([]*Expr{index}, values...)...)
+}
+
+// choose compiles "a if test else b", for values of one type.
+func choose(at Place, test, a, b *Expr) *Expr {
+	if !test.OK() || !a.OK() || !b.OK() {
+		return Failed()
+	}
+	e, is := &Expr{Type: a.Type}, test.Bool
+	switch a.Type.Kind {
+	case Bool:
+		e.Bool = either(is, a.Bool, b.Bool)
+	case Handle:
+		e.Handle = either(is, a.Handle, b.Handle)
+		e.copies(a, b)
+	case Position:
+		e.Vec = either(is, a.Vec, b.Vec)
+		e.Path = courseOfChoice(test, PathOf(a), PathOf(b))
+	case Record:
+		e.Record = either(is, a.Record, b.Record)
+	case Number:
+		aLow, aHigh := a.Range()
+		bLow, bHigh := b.Range()
+		e.Number = either(is, a.Number, b.Number)
+		e.Veto = vetoOfChoice(test, a, b)
+		e.draws = test.draws || a.draws || b.draws
+		e.tail = tailOfChoice(test, a, b)
+		e.Rate = rateOfChoice(test, a, b)
+		if needsForecast(a, b) {
+			e.Forecast = courseOfChoice(test, forecastOf(a), forecastOf(b))
+		}
+		e.Within(min(aLow, bLow), max(aHigh, bHigh))
+	default:
+		return at.Report("use an if statement", "%v cannot be chosen", a.Type)
+	}
+	return e.From(test, unlessItFails(a), unlessItFails(b))
+}
+
+func either[T any](is func(*Frame) bool, a, b func(*Frame) T) func(*Frame) T {
+	return func(f *Frame) T {
+		if is(f) {
+			return a(f)
+		}
+		return b(f)
+	}
 }

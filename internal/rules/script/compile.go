@@ -522,49 +522,6 @@ func (u *unit) conditional(n *syntax.CondExpr, want Want) *Expr {
 	return choose(u.at(n.If), test, a, b)
 }
 
-// choose compiles "a if test else b", for values of one type.
-func choose(at Place, test, a, b *Expr) *Expr {
-	if !test.OK() || !a.OK() || !b.OK() {
-		return Failed()
-	}
-	e, is := &Expr{Type: a.Type}, test.Bool
-	switch a.Type.Kind {
-	case Bool:
-		e.Bool = either(is, a.Bool, b.Bool)
-	case Handle:
-		e.Handle = either(is, a.Handle, b.Handle)
-	case Position:
-		e.Vec = either(is, a.Vec, b.Vec)
-		e.Path = courseOfChoice(test, PathOf(a), PathOf(b))
-	case Record:
-		e.Record = either(is, a.Record, b.Record)
-	case Number:
-		aLow, aHigh := a.Range()
-		bLow, bHigh := b.Range()
-		e.Number = either(is, a.Number, b.Number)
-		e.Veto = vetoOfChoice(test, a, b)
-		e.draws = test.draws || a.draws || b.draws
-		e.tail = tailOfChoice(test, a, b)
-		e.Rate = rateOfChoice(test, a, b)
-		if needsForecast(a, b) {
-			e.Forecast = courseOfChoice(test, forecastOf(a), forecastOf(b))
-		}
-		e.Within(min(aLow, bLow), max(aHigh, bHigh))
-	default:
-		return at.Report("use an if statement", "%v cannot be chosen", a.Type)
-	}
-	return e.From(test, unlessItFails(a), unlessItFails(b))
-}
-
-func either[T any](is func(*Frame) bool, a, b func(*Frame) T) func(*Frame) T {
-	return func(f *Frame) T {
-		if is(f) {
-			return a(f)
-		}
-		return b(f)
-	}
-}
-
 // pair compiles two expressions that must have one type.
 func (u *unit) pair(x, y syntax.Expr, want Want) (a, b *Expr) {
 	a = u.expr(x, want)

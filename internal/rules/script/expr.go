@@ -147,6 +147,8 @@ type Expr struct {
 	Adds bool
 	// Command is the scope's own description of the command that the action gives, or nil.
 	Command any
+	// Source is the scope's own description of the things that a handle can stand for, or nil.
+	Source any
 	// Threshold is nil unless the value is a comparison of an amount with a constant.
 	Threshold *Threshold
 	// Powers follows the two quantities that a scope marks through products and quotients.
@@ -197,6 +199,8 @@ type Expr struct {
 	// which the value is computed.
 	cell    *Cell
 	origins []*Cell
+	// copiedFrom is nil unless all handles of the value are copied from that cell; see Sources.
+	copiedFrom *Cell
 	// isPure is set for a function that reads only its arguments.
 	isPure bool
 	// step is what a sum or a difference adds to its first operand; see Change.By.

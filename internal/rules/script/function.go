@@ -87,6 +87,7 @@ func (u *unit) bind(c *Call, params []string) (args []*Expr, stores []func(*Fram
 		} else if !arg.Const && arg.adopt == nil && arg.Type.Words() > 0 {
 			field, memory := Field{Type: arg.Type, Bounds: arg.Bounds}, u.Reserve(arg.Type.Words())
 			param, stores = field.LoadSteady(memory), append(stores, field.Store(memory, arg))
+			param.copies(arg)
 			param.closed = arg.closed
 			param.MayBeUnknown = arg.MayBeUnknown
 			param.usesTimeOfDay = arg.usesTimeOfDay
@@ -180,6 +181,7 @@ func (u *unit) result(run func(*Frame)) *Expr {
 		}
 	}
 	memory := u.Reserve(field.Type.Words())
+	results := new(Cell)
 	low := math.Inf(1)
 	high := math.Inf(-1)
 	for _, r := range u.results {
@@ -191,6 +193,7 @@ func (u *unit) result(run func(*Frame)) *Expr {
 			return value
 		}
 		r.store = field.Store(memory, value)
+		results.MayHold(value)
 		if field.Type.Kind == Number {
 			least, most := value.Range()
 			low, high = min(low, least), max(high, most)
@@ -204,6 +207,7 @@ func (u *unit) result(run func(*Frame)) *Expr {
 		run(f)
 		return memory(f)
 	})
+	e.copiedFrom = results
 	e.MayBeUnknown = slices.ContainsFunc(u.results, func(r *exit) bool { return r.value.MayBeUnknown })
 	if u.acted {
 		e.Do = run

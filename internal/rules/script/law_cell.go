@@ -17,6 +17,8 @@ type Cell struct {
 	// isPlain is set if its values are no times. Those are not followed any further, so a time that
 	// goes into them is taken to decide.
 	isPlain bool
+	// held holds the values whose handles it may get.
+	held []*Expr
 }
 
 // NewCell returns the cell for values of a type. A record has none, since its fields have their own.
@@ -49,6 +51,7 @@ func (c *Cell) takes(value *Expr) {
 	if c == nil {
 		return
 	}
+	c.MayHold(value)
 	if c.decides || c.isPlain {
 		value.Decides()
 	}

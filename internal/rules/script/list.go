@@ -65,6 +65,7 @@ func (l *ListVariable) Expr() *Expr {
 		words := *l.words(f)
 		return unsafe.Pointer(unsafe.SliceData(words)), count.of(words)
 	}}
+	e.copiedFrom = l.Cell
 	e.Assign = func(value *Expr) func(*Frame) {
 		l.Cell.takes(value)
 		return func(f *Frame) {
@@ -161,6 +162,7 @@ func (l *ListVariable) method(c *Call, list *Expr) *Expr {
 	e := NewAction(nil)
 	if c.Name == "pop" {
 		e = field.LoadSteady(take)
+		e.copies(list)
 	}
 	e.Do = func(f *Frame) { take(f) }
 	return e
@@ -269,6 +271,7 @@ func (u *unit) element(n *syntax.IndexExpr) *Expr {
 		memory = l.elementAt(i, u.at(n.Lbrack))
 	}
 	e := field.Load(memory)
+	e.copies(list)
 	if element.Kind == Record {
 		e.Record = memory // saves a call
 		if !i.Drifts() {
@@ -279,6 +282,7 @@ func (u *unit) element(n *syntax.IndexExpr) *Expr {
 		e.Assign = func(value *Expr) func(*Frame) {
 			kept := u.Reserve(element.Words()) // computing the value may change the list
 			keep := field.Store(kept, value)
+			list.variable.Cell.MayHold(value)
 			return func(f *Frame) { keep(f); Copy(memory(f), kept(f), size) }
 		}
 	}
@@ -299,5 +303,6 @@ func (c *Compiler) NewList(t Type, values []*Expr) *Expr {
 		}
 		return memory(f), len(stores)
 	}}
+	e.copies(values...)
 	return e.From(values...)
 }

@@ -37,7 +37,7 @@ type Field struct {
 	Choices string
 	// Bounds, unless nil, holds the least and greatest value of a number.
 	Bounds *[2]float64
-	// Cell, unless nil, follows the drawn times that scripts store in the field.
+	// Cell, unless nil, follows the drawn times and the handles that scripts store in the field.
 	Cell *Cell
 }
 
@@ -86,7 +86,7 @@ type Memory func(*Frame) unsafe.Pointer
 
 // Load compiles the reading of a field.
 func (field Field) Load(in Memory) *Expr {
-	e, at := &Expr{Type: field.Type, Bounds: field.Bounds, cell: field.Cell}, field.Offset
+	e, at := &Expr{Type: field.Type, Bounds: field.Bounds, cell: field.Cell, copiedFrom: field.Cell}, field.Offset
 	switch kind := field.Type.Kind; {
 	case kind == Bool:
 		e.Bool = func(f *Frame) bool { return *(*bool)(unsafe.Add(in(f), at)) }

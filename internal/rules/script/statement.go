@@ -244,7 +244,7 @@ func (u *unit) read(l *local, at Place) *Expr {
 		u.noteOwnOrigin(&l.cell)
 	}
 	e := l.slot.load(l.field.Type)
-	e.closed = true
+	e.closed, e.copiedFrom = true, &l.cell
 	e.usesTimeOfDay = l.usesTimeOfDay
 	e.MayBeUnknown = l.mayBeUnknown
 	if l.open {
@@ -489,11 +489,13 @@ func (u *unit) loop(s *syntax.ForStmt) statement {
 		return u.waitingLoop(s, id)
 	}
 	firstOrigin := len(u.origins)
-	iterations, list, element, size := u.loopOver(s.X)
+	iterations, over, element, size := u.loopOver(s.X)
 	before, at := slices.Clip(u.assigned), u.start(s)
 	l := u.loopVariable(id, element)
 	l.cell.from = append(l.cell.from, u.origins[firstOrigin:]...)
+	l.cell.MayHold(over)
 	body, count := u.loopBody(s.Body, iterations), iterations.Number
+	list := over.List
 	u.assigned = before
 	return func(f *Frame) flow {
 		var first unsafe.Pointer
@@ -568,19 +570,17 @@ func (u *unit) loopBodyIf(stmts []syntax.Stmt, runs *Expr) statement {
 }
 
 // loopOver compiles range(count) or a list, and returns the type and size of its elements.
-func (u *unit) loopOver(
-	n syntax.Expr,
-) (count *Expr, list func(*Frame) (unsafe.Pointer, int), element Type, size uintptr) {
+func (u *unit) loopOver(n syntax.Expr) (count, list *Expr, element Type, size uintptr) {
 	if call := callOf("range", n); call != nil {
 		c := u.arguments("range", call)
 		c.Takes("count")
 		count = c.Arg("count", Type{Kind: Number})
 		u.decidesBy(count)
-		return count, nil, Type{Kind: Number}, 0
+		return count, Failed(), Type{Kind: Number}, 0
 	}
 	e := u.list(n, "write range(n), or the name of a list")
 	if e.OK() {
 		element, size = e.Type.Element()
 	}
-	return Failed(), e.List, element, size
+	return Failed(), e, element, size
 }

@@ -188,10 +188,12 @@ func (a *antenna) findJammers(frequencies ...float64) {
 			e.working = e.slot.Announce()
 			a.jammers = append(a.jammers, e)
 			templates = append(templates, e.slot.Template())
-			a.slot.Looks(math.Inf(1))
 		}
 	}
 	a.jamming = a.slot.World().Select(templates...)
+	if a.jammers != nil {
+		a.slot.LooksAt(math.Inf(1), a.jamming)
+	}
 }
 
 // jam is the noise from one jammer.

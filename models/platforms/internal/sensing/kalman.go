@@ -84,6 +84,7 @@ func KalmanPart() platform.Part {
 }
 
 func installKalman(slot *platform.Slot, set *kalmanSettings) {
+	slot.Looks(0) // score sees any platform within the range that the other parts give
 	slot.Adjustable("max_speed", "process_noise", "gate", "confirm", "out_of", "lose_after")
 	k := &kalman{
 		kalmanSettings: set,

@@ -293,7 +293,7 @@ func (r *radio) inRange(p *platform.Platform, k *packet, a *radioAudience, reach
 	if k.To == 0 || k.Hops > 0 {
 		return p.Near(reach, a.platforms)
 	}
-	if other, ok := p.See(k.To); ok && other.Distance <= reach {
+	if other, ok := p.SeeNear(k.To, reach, a.platforms); ok {
 		return []sim.Seen{other}
 	}
 	return nil

@@ -127,9 +127,6 @@ func (r *radio) matchBudgets() {
 		canMove := func(e *emitter) bool { return e.slot.CanMove() }
 		b.isStill = b.jammers != nil && !r.slot.CanMove() && !slices.ContainsFunc(b.jammers, canMove)
 	})
-	if r.set.Range.Word() != "" {
-		r.slot.Looks(r.sight.groundReach(b.reach))
-	}
 }
 
 // reachOf returns how far the radio sends.

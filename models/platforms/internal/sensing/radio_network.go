@@ -37,7 +37,7 @@ type radioAudience struct {
 
 var usesIt = regexp.MustCompile(`\bit\s*\.`)
 
-// declareLimits tells the engine what the range and the delay need.
+// declareLimits tells the engine what the delay needs, and checks the settings of a wire.
 func (r *radio) declareLimits() {
 	slot, set := r.slot, r.set
 	if !set.Delay.Given() {
@@ -54,13 +54,7 @@ func (r *radio) declareLimits() {
 		}
 		delay.Errorf(help, "the minimum delay must be above 0 and known before the run")
 	}
-	switch word := set.Range.Word(); {
-	case word == "":
-		slot.Looks(r.sight.groundReach(set.Range.Highest()))
-	case r.budget != nil: // it needs the peers
-	case word == "horizon":
-		slot.Looks(math.Inf(1))
-	default:
+	if word := set.Range.Word(); word != "" && word != "horizon" && r.budget == nil {
 		const help = "set a range for the radio, or remove this"
 		if loss := slot.Setting("loss"); loss.IsText() && usesIt.MatchString(loss.Text()) {
 			loss.Errorf(help, "a radio with unlimited range does not know the distance")
@@ -91,6 +85,8 @@ func (r *radio) joinOthers() {
 			for _, o := range r.peers {
 				o.roll = o.slot.Roll()
 			}
+		} else {
+			r.declareSight()
 		}
 		r.boundFloods()
 		if r.slot.Single() && !slices.ContainsFunc(r.peers, func(o *radio) bool { return o.slot.Template() != r.slot.Template() }) {
@@ -99,6 +95,21 @@ func (r *radio) joinOthers() {
 				"no other platform is on the network %s", r.set.Network)
 		}
 	})
+}
+
+// declareSight says how far the radio looks for receivers, once it knows them.
+func (r *radio) declareSight() {
+	reach := math.Inf(1)
+	if r.set.Range.Word() == "" {
+		reach = r.sight.groundReach(r.set.Range.Highest())
+	} else if r.budget != nil {
+		reach = r.sight.groundReach(r.budget.reach)
+	}
+	var receivers []platform.Selection
+	for _, a := range r.audiences {
+		receivers = append(receivers, a.platforms)
+	}
+	r.slot.LooksAt(reach, receivers...)
 }
 
 func (r *radio) audienceOf(t *platform.MessageType) (a radioAudience) {

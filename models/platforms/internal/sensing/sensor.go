@@ -139,7 +139,7 @@ func installSensor(slot *platform.Slot, set *sensorSettings) {
 	}
 	s.checkEarth(reach)
 	s.checkTorus(reach)
-	if slot.Looks(s.sight.groundReach(reach)); !s.hasEquation() && !strings.Contains(strings.Join(slot.Setting("probability").Words(), ""), ".alt") {
+	if slot.LooksAt(s.sight.groundReach(reach), set.Sees); !s.hasEquation() && !strings.Contains(strings.Join(slot.Setting("probability").Words(), ""), ".alt") {
 		checkHeights(slot, set.Sees, reach)
 	}
 	slot.OnStart(func(p *platform.Platform) {

@@ -111,7 +111,7 @@ func (s *sensor) installEquation() {
 				"the range of %s is unknown, because a cross-section or signature has no known maximum before the run",
 				s.slot)
 		} else if !s.Range.Given() {
-			s.slot.Looks(s.sight.groundReach(q.reach))
+			s.slot.LooksAt(s.sight.groundReach(q.reach), s.Sees)
 			s.checkEarth(q.reach)
 			s.checkTorus(q.reach)
 		}
