@@ -109,12 +109,19 @@ func RegionsWithinGhosts(p *sim.Program) int {
 	if !choice.Searches(p) {
 		return 0
 	}
-	return choice.WithinGhosts(MaxRegions, func(regions int) float64 { return margins.Share(p, regions) })
+	return choice.WithinGhosts(MaxRegions, func(regions int) float64 {
+		listed, spawned := margins.Shares(p, regions)
+		return max(listed, spawned)
+	})
 }
 
 func (o Options) copiesMuch(p *sim.Program) bool {
-	return o.ChooseRegions && choice.Searches(p) && o.Regions > max(choice.CopyingRegions, len(p.Apart)) &&
-		choice.CopiesMuch(margins.Share(p, o.Regions), len(p.EntityKind), o.Regions)
+	if !o.ChooseRegions || o.Regions <= max(choice.CopyingRegions, len(p.Apart)) {
+		return false
+	}
+	listed, spawned := margins.Shares(p, o.Regions)
+	return (choice.Searches(p) && choice.CopiesMuch(listed, len(p.EntityKind), o.Regions)) ||
+		choice.MayCopyMuch(spawned, o.Regions)
 }
 
 // newChooser returns nil if there is nothing to choose. p must not have been taken yet.

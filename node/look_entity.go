@@ -27,7 +27,7 @@ type Inspection struct {
 	// Pending holds the earliest of the entity's PendingCount pending events.
 	Pending      []Event
 	PendingCount int
-	// Sees holds the nearest of the SeesCount entities that are visible within range.
+	// Sees holds the nearest of the SeesCount entities that it can look at.
 	Sees      []Neighbour
 	SeesCount int
 }

@@ -18,7 +18,13 @@ const (
 
 // CopiesMuch reports whether regions that each hold a share of the entities have too many ghosts.
 func CopiesMuch(share float64, entities, regions int) bool {
-	return regions > CopyingRegions && share >= largeShare && share*float64(entities*regions) > manyCopies
+	return MayCopyMuch(share, regions) && share*float64(entities*regions) > manyCopies
+}
+
+// MayCopyMuch is CopiesMuch for entities that have yet to be spawned. They are taken to be many,
+// since their copies would fill the memory before a review. If they are few, a review adds regions.
+func MayCopyMuch(share float64, regions int) bool {
+	return regions > CopyingRegions && share >= largeShare
 }
 
 // ghostsPerEntity is the number of ghosts that take as long as one entity of a region's own. Air

@@ -11,11 +11,43 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-// Share estimates the share of the scenario's entities that each of so many regions would hold,
-// with its ghosts, if they were evenly spread and all published. It is 0 if nobody looks.
-func Share(p *sim.Program, regions int) float64 {
+// Shares estimates which share of the scenario's entities each of so many regions would hold, with
+// its ghosts, if they were evenly spread and all published. spawned is the largest such share of a
+// kind that is known to be spawned. Both are 0 if nobody looks.
+func Shares(p *sim.Program, regions int) (listed, spawned float64) {
+	side := sideOf(p)
+	if side == 0 || p.LongestRange() == 0 {
+		return 0, 0
+	}
+	m := ofWidth(p, regions, side/math.Sqrt(float64(regions)), 0)
+	share := func(kind int, sight float64) float64 {
+		within := m.seenWithin(Entity{Kind: uint16(kind)})
+		if within == 0 {
+			return 1 / float64(regions)
+		}
+		along := min((m.width+2*(min(sight, within)+m.extra))/side, 1)
+		return along * along
+	}
+	counts := countKinds(p)
+	// Many watchers make all regions wide.
+	common := m.UsualSight
+	if m.reach != nil {
+		common = max(common, min(m.commonReach(counts), p.LongestRange()))
+	}
+	for kind, count := range counts {
+		listed += fp.Unfused(share(kind, m.UsualSight) * float64(count))
+		if near, distant, _ := p.Parents(uint16(kind)); near|distant != 0 {
+			spawned = max(spawned, share(kind, common))
+		}
+	}
+	return listed / float64(len(p.EntityKind)), spawned
+}
+
+// sideOf returns the side of a square that the scenario's entities would fill. It is 0 if they have
+// yet to spread.
+func sideOf(p *sim.Program) float64 {
 	space, err := spatial.New(p.Space)
-	if err != nil || len(p.EntityPos) == 0 || p.LongestRange() == 0 {
+	if err != nil || len(p.EntityPos) == 0 {
 		return 0
 	}
 	// The root of the mean squared distance between two points of a square is its side over √3.
@@ -26,13 +58,15 @@ func Share(p *sim.Program, regions int) float64 {
 		d := space.Distance(some(), some())
 		squares += fp.Unfused(d * d)
 	}
-	side := math.Sqrt(3 * squares / pairs)
-	if side == 0 {
-		return 0 // they have yet to spread
+	return math.Sqrt(3 * squares / pairs)
+}
+
+func countKinds(p *sim.Program) []int {
+	counts := make([]int, len(p.Kinds))
+	for _, kind := range p.EntityKind {
+		counts[kind]++
 	}
-	m := ofWidth(p, regions, side/math.Sqrt(float64(regions)), 0)
-	along := min((m.width+2*m.Usual)/side, 1)
-	return along * along
+	return counts
 }
 
 // Cause names all that adds much to the margins.

@@ -160,7 +160,7 @@ func (m *Margins) compute() {
 	}
 	if l.Speed <= 0 {
 		m.slack, m.Usual = math.Inf(1), math.Inf(1)
-		m.Local = m.Usual
+		m.extra, m.Local = m.Usual, m.Usual
 		if p := m.prog; p.Declared().Expected.Division && p.Steps.Every > 0 {
 			m.CutEvery = p.Steps.Every.Mul(stepsToShare)
 		} else if !allStay(p) {

@@ -49,10 +49,7 @@ type watchers struct {
 func (m *Margins) chooseWatchers() {
 	p := m.prog
 	m.findReaches()
-	counts := make([]int, len(p.Kinds))
-	for _, kind := range p.EntityKind {
-		counts[kind]++
-	}
+	counts := countKinds(p)
 	m.UsualSight = p.Limits.Range
 	if mayNarrow(p) {
 		m.UsualSight = min(m.UsualSight, m.commonReach(counts))
