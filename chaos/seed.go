@@ -227,6 +227,9 @@ func (s *settings) drawFreedom(r *stream) {
 	if r.Bernoulli(0.2) {
 		s.freedom.Dealing = choice.DealInTurn
 	}
+	if r.Bernoulli(0.5) {
+		s.freedom.Windows = r.Uint64()
+	}
 }
 
 // countRoles returns the numbers of nodes that work and that vote.

@@ -215,6 +215,7 @@ func (x *trial) next() (e ending) {
 		x.recipe.Apart = x.rand.Uint64() | 1
 	}
 	x.freedom = choice.Freedom{Dealing: oneOf(x.rand, choice.NeverDeal, choice.DealInTurn), AlwaysPolls: x.rand.Bernoulli(0.3)}
+	x.freedom.Windows = x.recipe.Seed % 4 * (x.recipe.Seed + x.layouts)
 	x.drawPaging()
 	taken, start := &memoryStore{}, "from the start"
 	if x.count("resumes", x.from != nil); x.from != nil {

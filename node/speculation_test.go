@@ -31,37 +31,48 @@ func (s *hashedTape) Observe(obs []sim.Observation) error {
 	return nil
 }
 
-// TestRandomModelsSpeculate compares speculation with one region. Its models are small, and it leaves
-// out layers, the reference, checkpoints and clusters, so that SIMNODE_SEEDS=0-100000 takes minutes.
+// TestRandomModelsSpeculate compares windows of any length with one region. It leaves out the
+// reference, checkpoints and clusters, so that SIMNODE_SEEDS=0-100000 takes minutes.
 func TestRandomModelsSpeculate(t *testing.T) {
 	t.Parallel()
-	var all lbts.Speculation
-	first, end := tier.Seeds(100)
-	for seed := first; seed < end; seed++ {
-		r := new(sim.NewRand(seed, 8))
+	speculateOnSeeds(t, 150, func(r *sim.Rand) func() *sim.Program {
 		p := &recipe{}
 		for p.Limits.Lookahead == 0 || p.Layers != nil {
 			p = oneOf(r, drawRecipe, drawRecipe, drawReachRecipe, drawGrowingRecipe)(r.Uint64() >> 1)
 		}
-		p.Entities, p.End = min(p.Entities+1, 10), min(p.End, sim.Time(6*sim.Second))
+		p.Entities, p.End = min(p.Entities+1, 24), min(p.End, sim.Time(8*sim.Second))
+		return func() *sim.Program { return p.program(t) }
+	})
+}
+
+// speculateOnSeeds returns the error of the last model that has broken a rule.
+func speculateOnSeeds(t *testing.T, seeds uint64, draw func(r *sim.Rand) func() *sim.Program) (failure error) {
+	var all lbts.Speculation
+	first, end := tier.Seeds(seeds)
+	for seed := first; seed < end; seed++ {
+		r := new(sim.NewRand(seed, 8))
+		program := draw(r)
 		answer := func(o node.Options) string {
 			sink := new(hashedTape)
 			o.Sink, o.ChainLimit = sink, chainLimit
-			out, err := node.Run(t.Context(), p.program(t), o)
+			out, err := node.Run(t.Context(), program(), o)
 			if err != nil {
+				failure = err
 				return fmt.Sprint(sink.hash, err)
 			}
 			all = all.Plus(out.Speculation)
 			return fmt.Sprint(sink.hash, out.Digest, out.Events, out.Dropped, out.End, out.Warnings)
 		}
-		o := node.Options{Regions: oneOf(r, 2, 2, 3), Workers: 1, Sync: lbts.Speculative}
+		o := node.Options{Regions: oneOf(r, 2, 3, 4, 7), Workers: oneOf(r, 1, 1, 2), Sync: lbts.Speculative}
+		o.Freedom.Windows = seed % 8 * seed
 		if got, want := answer(o), answer(node.Options{}); got != want {
 			t.Fatalf("seed %d in %d regions: %s\nwant %s", seed, o.Regions, got, want)
 		}
 	}
-	if t.Logf("%+v", all); end-first >= 50 && min(all.Kept, all.Undone) == 0 {
+	if t.Logf("%+v", all); end-first >= 50 && min(all.Kept, all.Undone) < all.Rounds/4 {
 		t.Error("the seeds must keep and undo events")
 	}
+	return failure
 }
 
 // warned returns a model in which entity 1 calls fail at 2 s, unless entity 2 has warned it. One

@@ -181,9 +181,6 @@ func (s *speculator) handle(i int32, st *step) {
 		st.status = skipped
 		return
 	}
-	if e.last < r.track.checkpointedAt {
-		r.touch(slot)
-	}
 	k := &r.kinds[e.kind]
 	state, how := k.store.At(e.state), &s.copies[e.kind]
 	for word := range how.words {
@@ -198,7 +195,7 @@ func (s *speculator) handle(i int32, st *step) {
 	}
 	st.status, r.msg = handled, m
 	body := &m.Body
-	if r.now >= r.load.next || r.needsSlowPath {
+	if e.last < r.track.checkpointedAt || r.now >= r.load.next || r.needsSlowPath {
 		body = r.slowPath()
 	}
 	if r.now > e.last {

@@ -26,7 +26,7 @@ func repeatToEnd(t *testing.T, p *sim.Program, sink sim.Sink) (*node.Outcome, er
 	return out, err
 }
 
-// Rounds undo only a few of a run's events. Here nearly all are undone.
+// Windows undo only a few of a run's events. Here nearly all are undone.
 func TestRandomModelsRepeatTheirEvents(t *testing.T) {
 	t.Parallel()
 	withInputs := func(seed uint64) *recipe { return drawInputRecipe(t, seed) }

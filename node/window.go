@@ -51,6 +51,10 @@ func (t tally) plus(o tally) tally {
 
 // runWindow runs a window from floor, the time of the first event, until no later than end.
 func (x *rounds) runWindow(worker int, floor, end sim.Time) {
+	if w := x.all[0].region.world; w.freedom.Windows != 0 {
+		r := sim.NewRand(w.freedom.Windows+x.windows.counts.Rounds, 0)
+		x.windows.length, x.mostRuns = max(sim.Duration(w.prog.End)>>r.IntN(8), 1), mostRuns>>r.IntN(14)
+	}
 	x.begin(floor, min(floor.Add(x.windows.length), end))
 	for _, p := range x.all {
 		p.tally = tally{}

@@ -24,6 +24,8 @@ type Freedom struct {
 	Dealing Dealing
 	// AlwaysPolls makes members advance by polls even if they have few neighbours, for tests.
 	AlwaysPolls bool
+	// Windows, if not 0, is a seed from which speculative windows draw their lengths, for tests.
+	Windows uint64
 	// ChecksPromises makes each delivery assert that it breaks no promise, as it does in tests.
 	ChecksPromises bool
 	// Duty says whether the job makes room for coordinating and recording.
