@@ -8,7 +8,7 @@ type Sync uint8
 const (
 	// Conservative regions run only the events before their bounds.
 	Conservative Sync = iota
-	// Speculative regions run beyond their bounds in rounds, and undo what they ran too early.
+	// Speculative regions run beyond their bounds in windows, and undo what they ran too early.
 	Speculative
 	// Auto lets the run choose, and change its choice.
 	Auto
@@ -35,6 +35,7 @@ func (s Sync) String() string {
 
 // Speculation counts what speculating regions have done. The counts depend on wall time.
 type Speculation struct {
+	// Rounds counts the windows.
 	Rounds uint64
 	// Kept counts the events that ran beyond their bound and were committed.
 	Kept uint64
@@ -56,8 +57,7 @@ func (s Speculation) Since(o Speculation) Speculation {
 const mostUndone = 4
 
 // BeatsWaiting reports whether the same regions would have been slower without speculation. events
-// is the total number of events in the period. A round costs about as much as two waits for a
-// bound, so it must run twice as many events as were safe.
+// is the total number of events in the period, at least half of which must have run in windows.
 func (s Speculation) BeatsWaiting(events uint64) bool {
 	return 2*s.Kept >= events && s.Undone <= mostUndone*s.Kept
 }

@@ -41,9 +41,9 @@
 //   - roll: to choose the unchanged entities that a checkpoint rewrites
 //   - window: in choose.go, an interval of one lookahead that starts with an event
 //   - review: a cut at which a run reconsiders its number of regions
-//   - advance: to run the events of a round
-//   - settle: to undo or commit the events of a round
-//   - postpone: to end a round before an event that cannot be undone
+//   - settle: to end a round or a speculative window, and pass on what was sent
+//   - attempt: one turn of an event in a speculative window
+//   - postpone: to end a speculative window before an event that cannot be undone
 //   - bin: an interval of simulated time in which a region's events are counted
 //   - handover: the passing of states to new regions within one process; unrelated to the handover
 //     of a job

@@ -9,16 +9,18 @@ import (
 )
 
 // If a model does not allow speculation, its handlers must never run too early, so the run cannot
-// try rounds to see whether they pay off. Instead, each region counts the rounds that its events
-// would have ended.
+// try windows to see whether they pay off. Instead, each region counts the obstacles to them: writes
+// to tiles and, unless events are slow enough to pay for the passes, effects on other regions.
 
 const (
 	// sparseEvents is the number of events between two waits below which a region mostly waits.
 	sparseEvents = 32
-	// waitsPerRound is the number of waits that a round must replace to be clearly faster.
-	waitsPerRound = 8
-	// roundEvents is the number of plain events that a round must hold to beat a single region.
-	roundEvents = 100
+	// waitsPerObstacle is the number of waits from which windows are clearly faster.
+	waitsPerObstacle = 8
+	// eventsPerObstacle is the number of plain events from which they beat a single region.
+	eventsPerObstacle = 100
+	// An event is slow if it takes slowEvent, beyond the waitTime of its time slice.
+	slowEvent, waitTime = 500 * time.Nanosecond, time.Microsecond
 )
 
 // outlook holds the counts from which a conservative run estimates the gain of speculation.
@@ -26,8 +28,8 @@ type outlook struct {
 	events uint64
 	// waits counts the time slices that ran up to their bound.
 	waits uint64
-	// rounds counts the rounds that the events would have ended.
-	rounds uint64
+	// obstacles counts as one those that come before the first of them takes effect.
+	obstacles uint64
 	// busy is the wall time that the events took.
 	busy time.Duration
 }
@@ -35,28 +37,28 @@ type outlook struct {
 func (o *outlook) add(other outlook) {
 	o.events += other.events
 	o.waits += other.waits
-	o.rounds += other.rounds
+	o.obstacles += other.obstacles
 	o.busy += other.busy
 }
 
-// isPromising reports whether rounds would probably be faster than the conservative run. regions is
+// isPromising reports whether windows would probably be faster than the conservative run. regions is
 // the number of regions that the run ended up with.
 func (o outlook) isPromising(regions int) bool {
-	if o.events < choice.LeastEvidence/2 || o.events >= sparseEvents*o.waits || o.waits < waitsPerRound*o.rounds {
+	if o.events < choice.LeastEvidence/2 || o.events >= sparseEvents*o.waits || o.waits < waitsPerObstacle*o.obstacles {
 		return false
 	}
-	return regions > 1 || o.events >= roundEvents*o.rounds || o.busy >= choice.ShareTime*time.Duration(o.rounds)
+	return regions > 1 || o.events >= eventsPerObstacle*o.obstacles || o.busy >= choice.ShareTime*time.Duration(o.obstacles)
 }
 
 func (o outlook) append(dst []byte) []byte {
-	for _, n := range [...]uint64{o.events, o.waits, o.rounds, uint64(o.busy)} {
+	for _, n := range [...]uint64{o.events, o.waits, o.obstacles, uint64(o.busy)} {
 		dst = le.AppendUint64(dst, n)
 	}
 	return dst
 }
 
 func (d *reader) outlook() outlook {
-	return outlook{events: d.Uint64(), waits: d.Uint64(), rounds: d.Uint64(), busy: time.Duration(d.Uint64())}
+	return outlook{events: d.Uint64(), waits: d.Uint64(), obstacles: d.Uint64(), busy: time.Duration(d.Uint64())}
 }
 
 // needsOutlook reports whether the run would try to speculate if only the model declared that it
@@ -70,7 +72,7 @@ func (w *world) needsOutlook() bool {
 func (w *world) outlook() outlook {
 	sum := w.earlierOutlook
 	for _, r := range w.local() {
-		sum.add(r.roundCounter.outlook)
+		sum.add(r.outlookCounter.outlook)
 	}
 	work := choice.Work{Events: sum.events, Busy: sum.busy}
 	if sum.events > 0 && !choice.Usual(0).SavesCheaply(work, w.usualStateBytes()) {
@@ -79,15 +81,15 @@ func (w *world) outlook() outlook {
 	return sum
 }
 
-// roundCounter collects the outlook of one region.
-type roundCounter struct {
+// outlookCounter collects the outlook of one region.
+type outlookCounter struct {
 	outlook
-	// edge is the time at which the round that was counted last would end.
+	// edge is the time at which the obstacle that was counted last takes effect.
 	edge sim.Time
 }
 
 // count adds a time slice that r has just run, before its outboxes are passed on.
-func (c *roundCounter) count(r *region, bound sim.Time, events uint64, busy time.Duration) {
+func (c *outlookCounter) count(r *region, bound sim.Time, events uint64, busy time.Duration) {
 	effect := sim.Never
 	if r.tiles.due != sim.Never { // a write to a tile cannot be undone
 		effect = r.now
@@ -100,12 +102,14 @@ func (c *roundCounter) count(r *region, bound sim.Time, events uint64, busy time
 	if r.next() >= bound {
 		c.waits++
 	}
-	effect = min(effect, r.out.earliest())
+	if c.busy <= time.Duration(c.events)*slowEvent+time.Duration(c.waits)*waitTime {
+		effect = min(effect, r.out.earliest())
+	}
 	if r.now < c.edge {
 		c.edge = min(c.edge, effect)
 	} else if effect != sim.Never {
 		c.edge = effect
-		c.rounds++
+		c.obstacles++
 	}
 }
 

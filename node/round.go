@@ -60,7 +60,7 @@ func (p *roundRegion) perform(number uint64) {
 		if p.speculator == nil {
 			p.speculator = newSpeculator(p)
 		}
-		p.speculator.open(x.floor, x.end, x.mostRuns)
+		p.speculator.open(x.floor, x.end, x.mostAttempts)
 		p.speculator.runPass()
 	case runPass:
 		p.speculator.runPass()

@@ -20,8 +20,8 @@ type rounds struct {
 	workers int
 	// safeEvents is the most events that a region runs in one round.
 	safeEvents uint64
-	// mostRuns is the most steps that a region runs in the first pass of a window.
-	mostRuns int
+	// mostAttempts is the most events that a region runs in the first pass of a window.
+	mostAttempts int
 	// timed is set if the regions measure their wall time, from created on.
 	timed   bool
 	created time.Time
@@ -115,7 +115,7 @@ func (c *scheduler) beginRounds() {
 		x.workers = c.workers
 		x.created = time.Now()
 		x.safeEvents, x.timed = cmp.Or(c.slices.fixedBudget, singleRegionBudget), c.slices.fixedBudget == 0
-		x.mostRuns = mostRuns
+		x.mostAttempts = mostAttempts
 		x.windows = windows{length: c.w.lookahead, needsRound: true}
 		for _, r := range c.own {
 			x.all = append(x.all, &roundRegion{region: r, rounds: x, spareOut: make([]*outbox, c.w.regions)})

@@ -125,8 +125,8 @@ func (c *scheduler) runSlice(i int, bound sim.Time) {
 		r.load.lastSlice = ledger.Now(c.slices.origin) - start
 		r.load.busy += r.load.lastSlice
 	}
-	if c.countsRounds {
-		r.roundCounter.count(r, bound, r.events-eventsBefore, r.load.busy-busyBefore)
+	if c.countsOutlook {
+		r.outlookCounter.count(r, bound, r.events-eventsBefore, r.load.busy-busyBefore)
 	}
 }
 

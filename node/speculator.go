@@ -18,15 +18,15 @@ type speculator struct {
 	rounds *rounds
 	// copies says, by kind, how a state is saved.
 	copies []stateCopy
-	// onlySafeAt is the time of the last step that has failed or taken long. No later window runs it.
+	// onlySafeAt is the time of the last event that has failed or taken long. No later window runs it.
 	onlySafeAt sim.Time
 
 	// end is the time at which the window ends, unless its edge is lowered.
 	end sim.Time
 	// pass counts the passes of all windows.
 	pass uint32
-	// mostRuns limits the length of runs, and firstOfPass is its length at the start of the pass.
-	mostRuns, firstOfPass int
+	// mostAttempts limits the length of attempts, and firstOfPass is its length at the start of the pass.
+	mostAttempts, firstOfPass int
 	agenda
 	windowLog
 	windowView
@@ -36,7 +36,7 @@ type speculator struct {
 
 // stateCopy says how the states of a kind are saved.
 type stateCopy struct {
-	// layout is nil if the state fits into a run. words is then the size of the state.
+	// layout is nil if the state fits into an attempt. words is then the size of the state.
 	layout *undo.Layout
 	words  int
 	// isImpossible is set for a state that cannot be saved, and onGrid if a handler can change the
@@ -67,9 +67,9 @@ func newSpeculator(p *roundRegion) *speculator {
 }
 
 // open starts a window. No region has an event before floor, and all that was sent has arrived.
-func (s *speculator) open(floor, end sim.Time, mostRuns int) {
+func (s *speculator) open(floor, end sim.Time, mostAttempts int) {
 	r := s.region
-	s.end, s.mostRuns = end, mostRuns
+	s.end, s.mostAttempts = end, mostAttempts
 	s.rounds.lowerEdge(s.firstObstacle(floor))
 	s.agenda.begin()
 	s.beginLog(floor)
@@ -97,22 +97,22 @@ func (s *speculator) firstObstacle(floor sim.Time) sim.Time {
 	return t
 }
 
-// runPass applies the notices of the pass before, and then runs all waiting steps before the edge.
+// runPass applies the notices of the pass before, and then runs all waiting events before the edge.
 func (s *speculator) runPass() {
 	r := s.region
 	s.pass++
 	defer s.sendNotices() // a handler may exit the goroutine
-	if s.firstOfPass = len(s.runs); s.firstOfPass > 0 {
+	if s.firstOfPass = len(s.attempts); s.firstOfPass > 0 {
 		r.ctx.ForgetUndone()
 	}
-	if s.takeNotices(); s.hasSteps() {
-		s.runSteps()
+	if s.takeNotices(); s.hasWaiting() {
+		s.runWaiting()
 	}
 }
 
-// runSteps runs the waiting steps in event order. A step that fails is only postponed, since the
-// cause may be a message that has not arrived yet. All steps before it have run by then.
-func (s *speculator) runSteps() {
+// runWaiting runs the waiting events in event order. An event that fails is only postponed, since the
+// cause may be a message that has not arrived yet. All events before it have run by then.
+func (s *speculator) runWaiting() {
 	r := s.region
 	defer func() {
 		if cause := recover(); r.msg != nil {
@@ -130,18 +130,18 @@ func (s *speculator) runSteps() {
 	r.probe.Enter()
 	defer r.probe.Leave()
 	r.sliceEnd.Store(0)
-	for i := s.nextStep(); i >= 0; i = s.nextStep() {
-		st := &s.steps[i]
-		if st.status != waiting {
+	for i := s.nextWaiting(); i >= 0; i = s.nextWaiting() {
+		ev := &s.events[i]
+		if ev.status != waiting {
 			continue
 		}
 		if r.events >= r.sliceEnd.Load() && !s.mayGoOn() {
-			s.rounds.lowerEdge(st.msg.Time)
+			s.rounds.lowerEdge(ev.msg.Time)
 		}
-		if st.msg.Time >= s.rounds.readEdge() {
+		if ev.msg.Time >= s.rounds.readEdge() {
 			break
 		}
-		s.handle(i, st)
+		s.handle(i, ev)
 	}
 }
 
@@ -154,7 +154,7 @@ func (s *speculator) mayGoOn() bool {
 	if s.tookQueue {
 		factor = laterPasses
 	}
-	room := factor*s.mostRuns - len(s.runs)
+	room := factor*s.mostAttempts - len(s.attempts)
 	r.sliceEnd.Store(r.events + uint64(max(room, 0)))
 	r.probe.AwaitReader()
 	hasRoom := room > 0 && s.states.Bytes() < factor*mostLog && len(r.obs.obs)-s.firstObservation < factor*fullObservations
@@ -162,23 +162,23 @@ func (s *speculator) mayGoOn() bool {
 }
 
 // handle is the body of the loop in region.handle, with a log.
-func (s *speculator) handle(i int32, st *step) {
-	r, m := s.region, &st.msg
+func (s *speculator) handle(i int32, ev *windowEvent) {
+	r, m := s.region, &ev.msg
 	slot := place(m.Dst).slot()
 	if slot >= r.ents.used || r.ents.at(slot).gen != place(m.Dst).gen() {
-		st.status = lost
+		ev.status = lost
 		return
 	}
-	previous := s.lastRun[slot]
-	if previous != noRun && s.isTooLate(m.Time, previous) {
+	previous := s.lastAttempt[slot]
+	if previous != noAttempt && s.isTooLate(m.Time, previous) {
 		s.rollBack(slot, m.Time)
-		s.wake(i) // a step that was undone may precede it
+		s.wake(i) // an event that was undone may precede it
 		return
 	}
 	e := r.ents.at(slot)
-	record := s.beginRun(i, slot, e)
+	record := s.beginAttempt(i, slot, e)
 	if e.flags&flagRemoving != 0 || (r.queue.HasCancelled() && r.queue.IsCancelled(m)) {
-		st.status = skipped
+		ev.status = skipped
 		return
 	}
 	k := &r.kinds[e.kind]
@@ -189,11 +189,11 @@ func (s *speculator) handle(i int32, st *step) {
 	r.slot, r.observed = slot, 0
 	r.now, r.self = m.Time, e
 	if how.layout != nil && !s.saveLarge(how, state) {
-		st.status = skipped
+		ev.status = skipped
 		s.postpone()
 		return
 	}
-	st.status, r.msg = handled, m
+	ev.status, r.msg = handled, m
 	body := &m.Body
 	if e.last < r.track.checkpointedAt || r.now >= r.load.next || r.needsSlowPath {
 		body = r.slowPath()
@@ -221,17 +221,17 @@ func (s *speculator) handle(i int32, st *step) {
 	r.msg = nil
 }
 
-// isTooLate reports whether a step at time t may belong before a run of its receiver. An entity's
-// steps of one instant always run in one pass, since each of them can cause one with a lower key.
+// isTooLate reports whether an event at time t may belong before an attempt of its receiver. An entity's
+// events of one instant always run in one pass, since each of them can cause one with a lower key.
 func (s *speculator) isTooLate(t sim.Time, last int32) bool {
-	ranAt := s.steps[s.runs[last].step].msg.Time
+	ranAt := s.events[s.attempts[last].event].msg.Time
 	return ranAt > t || (ranAt == t && int(last) < s.firstOfPass)
 }
 
 // largestState is the size in bytes beyond which a state takes longer to save than a round takes.
 const largestState = 64 << 10
 
-// saveLarge saves a state that does not fit into a run, and reports whether it could.
+// saveLarge saves a state that does not fit into an attempt, and reports whether it could.
 func (s *speculator) saveLarge(how *stateCopy, state unsafe.Pointer) bool {
 	r := s.region
 	if how.isImpossible || !s.states.Save(how.layout, state, largestState) {

@@ -9,7 +9,7 @@ import (
 )
 
 // This file implements sim.Engine in a window, but for the space. Each action is logged so that it
-// can be undone, or else postpones its step: the window ends before the step, which then runs in a
+// can be undone, or else postpones its event: the window ends before the event, which then runs in a
 // round.
 
 var (
@@ -17,7 +17,7 @@ var (
 	_ sim.Engine = (*speculator)(nil)
 )
 
-// postpone ends the window before the current step. The handler runs to its end and is then undone.
+// postpone ends the window before the current event. The handler runs to its end and is then undone.
 func (s *speculator) postpone() { s.rounds.lowerEdge(s.region.now) }
 
 // refuse is postpone, and aborts the handler. The round tells what is wrong, if anything is.
@@ -121,7 +121,7 @@ func (s *speculator) Post(to sim.EntityID, d sim.Duration, key uint64, event uin
 // emit makes an event. One after the window waits for the commit.
 func (s *speculator) emit(t sim.Time, key, seq uint64, to place, b sim.Body) {
 	if t < s.end {
-		s.emitStep(&sim.Message{Time: t, Key: key, Seq: seq, Dst: uint64(to), Body: b})
+		s.emitInWindow(&sim.Message{Time: t, Key: key, Seq: seq, Dst: uint64(to), Body: b})
 		return
 	}
 	n := len(s.later)
@@ -132,14 +132,14 @@ func (s *speculator) emit(t sim.Time, key, seq uint64, to place, b sim.Body) {
 	m.Body = b
 }
 
-// emitStep makes an event a step of its receiver's region.
-func (s *speculator) emitStep(m *sim.Message) {
+// emitInWindow passes an event to the agenda of its receiver's region.
+func (s *speculator) emitInWindow(m *sim.Message) {
 	r := s.region
 	if region := place(m.Dst).region(); region != r.id {
 		s.effects = append(s.effects, effect{kind: sentAway, index: s.tellEvent(region, m), region: int32(region)})
 		return
 	}
-	i := s.addStep(m, r.now)
+	i := s.addEvent(m, r.now)
 	s.wake(i)
 	s.effects = append(s.effects, effect{kind: sentHere, index: i})
 }
@@ -171,7 +171,7 @@ func (s *speculator) logSpawn(slot uint32) {
 	s.coverSlots()
 	s.effects = append(s.effects, effect{kind: spawned, index: int32(slot)})
 	if e := r.ents.at(slot); r.kinds[e.kind].start != nil {
-		s.emitStep(startMessage(r.now, makePlace(r.id, slot, e.gen), e.id))
+		s.emitInWindow(startMessage(r.now, makePlace(r.id, slot, e.gen), e.id))
 	}
 }
 
@@ -211,7 +211,7 @@ func (s *speculator) TouchTile(uint32) { s.refuse() }
 
 // The remaining actions need no entry of their own in the log.
 
-// MissTile implements sim.Engine. Like any failure, it postpones the step.
+// MissTile implements sim.Engine. Like any failure, it postpones the event.
 func (s *speculator) MissTile(tile uint32) { s.region.MissTile(tile) }
 
 // Self implements sim.Engine. The state and the place have been saved.
@@ -222,7 +222,7 @@ func (s *speculator) Self() (kind uint16, state unsafe.Pointer, place *sim.Vec) 
 // Memos implements sim.Engine. Undo drops the entity's memos, which are then derived anew.
 func (s *speculator) Memos() map[any]any { return s.region.Memos() }
 
-// Observe implements sim.Engine. A run knows which observations are its own.
+// Observe implements sim.Engine. An attempt knows which observations are its own.
 func (s *speculator) Observe(series uint16, op sim.Op, v float64) {
 	s.region.Observe(series, op, v)
 }
@@ -238,7 +238,7 @@ func (s *speculator) Logging() bool { return s.region.Logging() }
 // Log implements sim.Engine.
 func (s *speculator) Log(line string) { s.region.Log(line) }
 
-// Timer implements sim.Engine. A profile includes the time of steps that are undone.
+// Timer implements sim.Engine. A profile includes the time of events that are undone.
 func (s *speculator) Timer() *profile.Timer { return s.region.timer }
 
 // NewPayload implements sim.Engine. The commit frees the payloads that no event needs.

@@ -16,7 +16,7 @@ type notices struct {
 
 type eventNotice struct {
 	msg sim.Message
-	// caused is the time of the sender's step.
+	// caused is the time of the sender's event.
 	caused sim.Time
 	// blob is the payload, if that is large.
 	blob []byte
@@ -36,8 +36,8 @@ type peer struct {
 	// sent counts the events that the peer was told in this window.
 	sent   int32
 	isTold bool
-	// steps holds the step of each event that the peer has told, by its number.
-	steps []int32
+	// events holds the index in the agenda of each event that the peer has told, by its number.
+	events []int32
 }
 
 func newPost(regions int) post { return post{peers: make([]peer, regions)} }
@@ -94,12 +94,12 @@ func (s *speculator) takeNotices() {
 			if x.blob != nil {
 				x.msg.Body.A, x.blob = s.region.blobs.put(x.blob), nil
 			}
-			i := s.addStep(&x.msg, x.caused)
+			i := s.addEvent(&x.msg, x.caused)
 			s.wake(i)
-			from.steps = append(from.steps, i)
+			from.events = append(from.events, i)
 		}
 		for _, number := range n.revoked {
-			s.revoke(from.steps[number])
+			s.revoke(from.events[number])
 		}
 		for k := range n.changes {
 			s.changeView(&n.changes[k])
@@ -119,6 +119,6 @@ func (s *speculator) endPost() {
 	s.told = s.told[:0]
 	for i := range s.peers {
 		p := &s.peers[i]
-		*p = peer{out: p.out, steps: p.steps[:0]}
+		*p = peer{out: p.out, events: p.events[:0]}
 	}
 }

@@ -10,13 +10,13 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// windowLog holds what the steps of a window have done. Its lists only grow until the commit, and an
+// windowLog holds what the events of a window have done. Its lists only grow until the commit, and an
 // entry that was undone is marked.
 type windowLog struct {
-	runs []run
-	// lastRun holds, by slot, the entity's last run that has not been undone, or noRun.
-	lastRun []int32
-	states  undo.Log
+	attempts []attempt
+	// lastAttempt holds, by slot, the entity's last attempt that has not been undone, or noAttempt.
+	lastAttempt []int32
+	states      undo.Log
 	// later holds the events after the window, with their receivers' regions. One that was undone has
 	// the time Never.
 	later         []sim.Message
@@ -31,18 +31,18 @@ type windowLog struct {
 	binEnd           sim.Time
 }
 
-// noRun is an index in windowLog.runs that stands for none.
-const noRun = -1
+// noAttempt is an index in windowLog.attempts that stands for none.
+const noAttempt = -1
 
-// run is one turn of a step, with its receiver as it was before.
-type run struct {
+// attempt is one turn of an event, with its receiver as it was before.
+type attempt struct {
 	header entity
 	// state holds a copy of a small state.
 	state [smallStateWords]uint64
-	step  int32
-	// previous is the entity's run before this one, or noRun.
+	event int32
+	// previous is the entity's attempt before this one, or noAttempt.
 	previous int32
-	// from says where the run's entries begin. They end where those of the next run begin.
+	// from says where its entries begin. They end where those of the next attempt begin.
 	from logLengths
 }
 
@@ -61,7 +61,7 @@ type effectKind uint8
 
 const (
 	undoneEffect effectKind = iota
-	sentHere                // index is the step
+	sentHere                // index is in agenda.events
 	sentAway                // index is the number of the event that region was told
 	cancelled               // index is in cancellations
 	spawned                 // index is the child's slot
@@ -77,8 +77,8 @@ func (s *speculator) beginLog(floor sim.Time) {
 }
 
 func (s *speculator) coverSlots() {
-	for len(s.lastRun) < int(s.region.ents.used) {
-		s.lastRun = append(s.lastRun, noRun)
+	for len(s.lastAttempt) < int(s.region.ents.used) {
+		s.lastAttempt = append(s.lastAttempt, noAttempt)
 	}
 }
 
@@ -89,41 +89,41 @@ func (s *speculator) lengths() logLengths {
 	}
 }
 
-// beginRun logs that the entity in a slot takes a step. The caller must save the state.
-func (s *speculator) beginRun(step int32, slot uint32, e *entity) *run {
-	n := len(s.runs)
-	s.runs = slices.Grow(s.runs, 1)[:n+1]
-	x := &s.runs[n]
+// beginAttempt logs that the entity in a slot has the turn of an event. The caller must save the state.
+func (s *speculator) beginAttempt(event int32, slot uint32, e *entity) *attempt {
+	n := len(s.attempts)
+	s.attempts = slices.Grow(s.attempts, 1)[:n+1]
+	x := &s.attempts[n]
 	x.header = *e
-	x.step, x.previous = step, s.lastRun[slot]
+	x.event, x.previous = event, s.lastAttempt[slot]
 	x.from = s.lengths()
-	s.lastRun[slot] = int32(n)
+	s.lastAttempt[slot] = int32(n)
 	return x
 }
 
-// rollBack undoes the runs of the entity in a slot from time t on, with all that they have caused in
-// this region. Their steps wait again.
+// rollBack undoes the attempts of the entity in a slot from time t on, with all that they have caused in
+// this region. Their events wait again.
 func (s *speculator) rollBack(slot uint32, t sim.Time) {
-	for i := s.lastRun[slot]; i != noRun; i = s.lastRun[slot] {
-		x := &s.runs[i]
-		st := &s.steps[x.step]
-		if st.msg.Time < t {
+	for i := s.lastAttempt[slot]; i != noAttempt; i = s.lastAttempt[slot] {
+		x := &s.attempts[i]
+		ev := &s.events[x.event]
+		if ev.msg.Time < t {
 			return
 		}
-		s.lastRun[slot] = x.previous
-		if st.status == handled {
-			s.undoRun(slot, i)
+		s.lastAttempt[slot] = x.previous
+		if ev.status == handled {
+			s.undoAttempt(slot, i)
 		}
-		s.wake(x.step)
+		s.wake(x.event)
 	}
 }
 
-// undoRun undoes an entity's last run.
-func (s *speculator) undoRun(slot uint32, i int32) {
-	r, x := s.region, &s.runs[i]
+// undoAttempt undoes an entity's last attempt.
+func (s *speculator) undoAttempt(slot uint32, i int32) {
+	r, x := s.region, &s.attempts[i]
 	from, to := x.from, s.lengths()
-	if int(i)+1 < len(s.runs) {
-		to = s.runs[i+1].from
+	if int(i)+1 < len(s.attempts) {
+		to = s.attempts[i+1].from
 	}
 	s.undone++
 	e := r.ents.at(slot)
@@ -164,12 +164,12 @@ func (s *speculator) undoEffect(x effect) {
 	}
 }
 
-// revoke takes back a step whose cause was undone.
+// revoke takes back an event whose cause was undone.
 func (s *speculator) revoke(i int32) {
-	if st := &s.steps[i]; st.status == handled || st.status == skipped {
-		s.rollBack(place(st.msg.Dst).slot(), st.msg.Time)
+	if ev := &s.events[i]; ev.status == handled || ev.status == skipped {
+		s.rollBack(place(ev.msg.Dst).slot(), ev.msg.Time)
 	}
-	s.steps[i].status = revoked
+	s.events[i].status = revoked
 }
 
 // unspawn deletes a child. Whoever has learned its ID will be undone too, and the slot's new
@@ -183,16 +183,16 @@ func (s *speculator) unspawn(slot uint32) {
 	r.ents.remove(slot)
 }
 
-// commit ends the window. It undoes the steps from the edge on, and does what the others would have
+// commit ends the window. It undoes the events from the edge on, and does what the others would have
 // done to the queue, the outboxes and the view.
 func (s *speculator) commit(edge sim.Time) tally {
 	r := s.region
-	for i := len(s.runs) - 1; i >= 0 && edge < s.end; i-- {
-		s.rollBack(place(s.steps[s.runs[i].step].msg.Dst).slot(), edge)
+	for i := len(s.attempts) - 1; i >= 0 && edge < s.end; i-- {
+		s.rollBack(place(s.events[s.attempts[i].event].msg.Dst).slot(), edge)
 	}
 	s.endPost()
 	s.commitView(edge)
-	t := tally{kept: s.commitSteps(edge), undone: s.undone, savedBytes: uint64(s.states.Bytes())}
+	t := tally{kept: s.commitEvents(edge), undone: s.undone, savedBytes: uint64(s.states.Bytes())}
 	s.commitLater()
 	s.commitObservations()
 	for _, x := range s.effects {
@@ -202,35 +202,35 @@ func (s *speculator) commit(edge sim.Time) tally {
 	}
 	s.fileEntries()
 
-	if len(s.runs) > 0 {
+	if len(s.attempts) > 0 {
 		r.ctx.ForgetUndone()
 	}
 	r.ctx.Redirect(r)
 	r.speculating, r.events = nil, s.firstEvent+t.kept
 	s.states.Clear()
-	s.runs, s.later = s.runs[:0], s.later[:0]
+	s.attempts, s.later = s.attempts[:0], s.later[:0]
 	s.effects, s.cancellations = s.effects[:0], s.cancellations[:0]
 	s.undone = 0
 	return t
 }
 
-// commitSteps queues the steps from the edge on, and returns the number of steps that were handled.
-func (s *speculator) commitSteps(edge sim.Time) (kept uint64) {
+// commitEvents queues the events from the edge on, and returns the number of events that were handled.
+func (s *speculator) commitEvents(edge sim.Time) (kept uint64) {
 	r, now := s.region, s.committedNow
-	for i := range s.steps {
-		st := &s.steps[i]
-		m := &st.msg
-		if slot := place(m.Dst).slot(); int(slot) < len(s.lastRun) {
-			s.lastRun[slot] = noRun
+	for i := range s.events {
+		ev := &s.events[i]
+		m := &ev.msg
+		if slot := place(m.Dst).slot(); int(slot) < len(s.lastAttempt) {
+			s.lastAttempt[slot] = noAttempt
 		}
 		switch {
-		case st.status == handled:
+		case ev.status == handled:
 			kept, now = kept+1, max(now, m.Time)
 			if m.Time >= s.binEnd {
 				r.load.countAhead(m.Time)
 			}
-		case st.status == revoked || st.caused >= edge:
-		case m.Time >= edge && st.caused == fromQueue:
+		case ev.status == revoked || ev.caused >= edge:
+		case m.Time >= edge && ev.caused == fromQueue:
 			r.queue.PutBack(m)
 			continue
 		case m.Time >= edge:

@@ -40,7 +40,7 @@ type shownBefore struct {
 	was               seenEntity
 }
 
-// ownerChange holds what a step has changed in the view's record of its entity.
+// ownerChange holds what an event has changed in the view's record of its entity.
 type ownerChange struct {
 	slot  uint32
 	marks marks
@@ -66,7 +66,7 @@ type viewChange struct {
 	before    sim.Motion
 }
 
-// pastQuery says where and when a step has looked.
+// pastQuery says where and when an event has looked.
 type pastQuery struct {
 	at     sim.Time
 	centre sim.Vec

@@ -14,16 +14,16 @@ import (
 // then runs in a round. lbts/DESIGN.md has the proof.
 
 const (
-	// usualRuns is the number of steps for each region that a window aims at. Longer windows even out
+	// usualEvents is the number of events for each region that a window aims at. Longer windows even out
 	// the load of the regions, but their logs leave the cache.
-	usualRuns = 2048
-	// mostRuns limits the first pass of a window, in case the events become denser.
-	mostRuns = 8 * usualRuns
+	usualEvents = 2048
+	// mostAttempts limits the first pass of a window, in case the events become denser.
+	mostAttempts = 8 * usualEvents
 	// usualLog and mostLog are the same for the bytes of saved states.
 	usualLog, mostLog = 2 << 20, 16 << 20
 	// usualTime is the longest time for which a window should occupy a worker.
 	usualTime = preemptAfter / 4
-	// A window should undo no more than one step for keptPerUndone that it keeps.
+	// A window should undo no more than one event for keptPerUndone that it keeps.
 	keptPerUndone = 12
 )
 
@@ -53,7 +53,7 @@ func (t tally) plus(o tally) tally {
 func (x *rounds) runWindow(worker int, floor, end sim.Time) {
 	if w := x.all[0].region.world; w.freedom.Windows != 0 {
 		r := sim.NewRand(w.freedom.Windows+x.windows.counts.Rounds, 0)
-		x.windows.length, x.mostRuns = max(sim.Duration(w.prog.End)>>r.IntN(8), 1), mostRuns>>r.IntN(14)
+		x.windows.length, x.mostAttempts = max(sim.Duration(w.prog.End)>>r.IntN(8), 1), mostAttempts>>r.IntN(14)
 	}
 	x.begin(floor, min(floor.Add(x.windows.length), end))
 	for _, p := range x.all {
@@ -89,7 +89,7 @@ func (ws *windows) adapt(all tally, w *world, isWhole bool) {
 	regions, workers := uint64(w.regions), time.Duration(min(w.team.Size(), w.regions))
 	// load is 100 if the window has just reached one of its aims.
 	load := max(
-		100*all.kept/(usualRuns*regions),
+		100*all.kept/(usualEvents*regions),
 		100*all.savedBytes/(usualLog*regions),
 		uint64(100*all.busy/(usualTime*workers)),
 		100*keptPerUndone*all.undone/(all.kept+keptPerUndone),
@@ -113,6 +113,6 @@ func (p *roundRegion) noteBusy(took time.Duration) {
 	r.load.busy += took
 	p.tally.busy += took
 	if s := r.speculating; s != nil && took > preemptAfter && p.rounds.overdue.Load() {
-		s.onlySafeAt = r.now // preemption has made the slow step the last
+		s.onlySafeAt = r.now // preemption has made the slow event the last
 	}
 }

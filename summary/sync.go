@@ -55,7 +55,7 @@ func (s *Sync) String() string {
 	}
 	undone := 100 * float64(s.Undone) / float64(max(ahead, 1))
 	return fmt.Sprintf("%s: %s ran ahead in %s, %.1f %% of them undone",
-		text, counted(ahead, "event"), counted(s.Rounds, "round"), undone)
+		text, counted(ahead, "event"), counted(s.Rounds, "window"), undone)
 }
 
 func counted(n uint64, what string) string {

@@ -9,7 +9,7 @@ import (
 )
 
 func TestAStoredSummarySaysHowMuchWasUndone(t *testing.T) {
-	const counted = ": 2,000 events ran ahead in 7 rounds, 1.5 % of them undone"
+	const counted = ": 2,000 events ran ahead in 7 windows, 1.5 % of them undone"
 	counts := lbts.Speculation{Rounds: 7, Kept: 1970, Undone: 30}
 	for want, out := range map[string]*node.Outcome{
 		"conservative":                              {},
