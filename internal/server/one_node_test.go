@@ -89,7 +89,7 @@ func TestAJobThatOutgrowsItsOneNodeRunsConservatively(t *testing.T) {
 				c.Workers, c.Control.Disposable = 2, isForOneRun
 			})
 			c := client(t, nodes[0])
-			job := submit(t, c, path, speculating(30_000))
+			job := submit(t, c, path, speculating(8000))
 			hasNodes(t, nodes[0], 1)
 			first.Store(nodes[0])
 			hasNodes(t, nodes[0], 3)
@@ -132,6 +132,7 @@ func TestAJobHasOneNodeOnlyWhileItsLookaheadsAreSparse(t *testing.T) {
 	nodes := testCluster(t, 2, func(c *Config) {
 		soonHandedOver(c)
 		c.Models, c.Control.Stint = []sim.Model{model}, 200*time.Millisecond
+		c.Control.Horizon = 5 * time.Millisecond // a handover waits for what was granted in sparse times
 	})
 	bundle, err := scenario.Pack(file(t, "model: surge\nend: 10000 d\n"), scenario.Options{Models: []sim.Model{model}})
 	must(t, err)
