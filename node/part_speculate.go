@@ -54,7 +54,11 @@ func (p *Part) runRounds(worker int) bool {
 	if !p.inRounds() || !p.isQuiet() || floor >= end {
 		return false
 	}
-	p.leadRounds(worker, floor, end, nil, func() {
+	var passed func(sim.Time)
+	if !p.workersStarted { // no timer preempts a Turn
+		passed = func(sim.Time) { p.preempt() }
+	}
+	p.leadRounds(worker, floor, end, passed, func() {
 		p.committed = p.rounds.reached
 		for _, r := range p.own {
 			p.finishSlice(r, new(r.endSlice()))

@@ -102,6 +102,24 @@ func TestAJobThatOutgrowsItsOneNodeRunsConservatively(t *testing.T) {
 	}
 }
 
+func TestRanksThatSpeculateAllEndWithTheRunOfOne(t *testing.T) {
+	tier.Full(t)
+	r := newRanked(t)
+	r.options.Pace, r.options.Sync = "", "speculative"
+	r.change = func(c *Config) { c.Workers = 2 }
+	r.start("abc", 3)
+	want, err := local(t, r.options.File, control.Spec{})
+	must(t, err)
+	for _, name := range []string{"a", "b", "c"} {
+		s, err := r.wait(name)
+		must(t, err)
+		wantParts(t, strings.Join(s.Warnings, "\n"), usesOneNode)
+		if s.Digest != want.summary.Digest || s.Regions != 2 {
+			t.Errorf("rank %s: digest %v in %d regions, want %v in 2", name, s.Digest, s.Regions, want.summary.Digest)
+		}
+	}
+}
+
 // surge returns a model with one event in a lookahead, or thousands while isDense is set. Its results
 // are therefore not repeatable.
 func surge(isDense *atomic.Bool) sim.Model {
@@ -132,12 +150,13 @@ func TestAJobHasOneNodeOnlyWhileItsLookaheadsAreSparse(t *testing.T) {
 	nodes := testCluster(t, 2, func(c *Config) {
 		soonHandedOver(c)
 		c.Models, c.Control.Stint = []sim.Model{model}, 200*time.Millisecond
-		c.Control.Horizon = 5 * time.Millisecond // a handover waits for what was granted in sparse times
 	})
 	bundle, err := scenario.Pack(file(t, "model: surge\nend: 10000 d\n"), scenario.Options{Models: []sim.Model{model}})
 	must(t, err)
 	c := client(t, nodes[0])
-	job, err := c.Submit(patient(t), api.Submission{Name: "s.yaml", Bundle: bundle.Data, MaxNodes: 2})
+	// The cuts limit what is granted in sparse times, for which a handover would have to wait.
+	spec := control.Spec{Checkpoints: control.Checkpoints{EverySim: sim.Second / 2}}
+	job, err := c.Submit(patient(t), api.Submission{Name: "s.yaml", Bundle: bundle.Data, Spec: spec, MaxNodes: 2})
 	must(t, err)
 	awaitNote(t, c, job, usesOneNode+", because a lookahead holds too little work")
 	hasNodes(t, nodes[0], 1)

@@ -46,9 +46,11 @@ func (r *run) startSync() {
 	regions, m := len(r.job.Owner), &r.members[0]
 	isPossible := regions > 1 && len(r.members) == 1
 	chooses := isPossible && wanted == lbts.Auto && m.status.Speculated.Promising
+	chooser := choice.Chooser{Costs: choice.Usual(0), Workers: m.workers, MaySpeculate: chooses}
+	chooser.MostRegions, chooser.SpeculativeRegions = regions, min(regions, m.workers)
 	r.sync = synchronization{
 		speculative: isPossible && wanted == lbts.Speculative,
-		chooser:     choice.Chooser{Costs: choice.Usual(0), Workers: m.workers, MostRegions: regions, MaySpeculate: chooses},
+		chooser:     chooser,
 		floor:       r.solver.Floor(),
 		before:      r.countsSince(choice.Period{}),
 	}
