@@ -217,6 +217,7 @@ func (*forkEngine) Post(sim.EntityID, sim.Duration, uint64, uint16, sim.Body) ui
 }
 
 func (*forkEngine) Self() (uint16, unsafe.Pointer, *sim.Vec) { panic(notInFork("use a layer")) }
+func (*forkEngine) Kind() uint16                             { panic(notInFork("use a layer")) }
 func (*forkEngine) MissTile(uint32)                          { panic(notInFork("use a layer")) }
 func (*forkEngine) TouchTile(uint32)                         { panic(notInFork("use a layer")) }
 func (*forkEngine) Change(*sim.Change)                       { panic(notInFork("use a layer")) }

@@ -163,6 +163,10 @@ func (m *randomModel) declareReach(b *sim.Builder) (err error) {
 			func() { m.groups[1] = sim.DefineGroup(b, "kin", oneOf(r, m.sets...)) },
 		)
 		m.groups[0].Add(1)
+		if m.hasClosedGroups() {
+			m.groups[0].Close()
+			m.groups[1].Close()
+		}
 	}
 	if x.Nodes == 0 {
 		return nil
@@ -235,10 +239,14 @@ func (a agent) useReach() {
 	}
 }
 
+func (m *randomModel) hasClosedGroups() bool { return m.Seed%3 == 0 }
+
 func (a agent) useGroup(g *sim.Group) {
 	switch c := a.c; a.r.IntN(4) {
 	case 0:
-		g.Join(c)
+		if !a.hasClosedGroups() || (len(a.Faults) > 0 && c.Now() >= a.FaultsFrom) {
+			g.Join(c)
+		}
 	case 1:
 		g.Leave(c)
 	case 2:

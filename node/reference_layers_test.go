@@ -124,6 +124,8 @@ func extract[T any](list *[]T, match func(T) bool) []T {
 	return taken
 }
 
+func (r *reference) Kind() uint16 { return r.self.kind }
+
 func (r *reference) Self() (uint16, unsafe.Pointer, *sim.Vec) {
 	return r.self.kind, r.self.state.At(0), &r.self.motion.From
 }

@@ -214,6 +214,9 @@ func (s *speculator) TouchTile(uint32) { s.refuse() }
 // MissTile implements sim.Engine. Like any failure, it postpones the event.
 func (s *speculator) MissTile(tile uint32) { s.region.MissTile(tile) }
 
+// Kind implements sim.Engine.
+func (s *speculator) Kind() uint16 { return s.region.Kind() }
+
 // Self implements sim.Engine. The state and the place have been saved.
 func (s *speculator) Self() (kind uint16, state unsafe.Pointer, place *sim.Vec) {
 	return s.region.Self()

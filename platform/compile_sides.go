@@ -131,6 +131,7 @@ func (c *compiler) defineRelations() {
 		}
 	}
 	s.listeners = sim.DefineGroup(c.builder, "relations", kinds)
+	s.listeners.Close()
 	s.changed = defineEvent(c, "relation-changed", sim.System, func(p *Platform, change relationChange) {
 		s.signal.Raise(p, change)
 		if change.Side == p.Side() {

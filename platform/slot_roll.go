@@ -25,6 +25,7 @@ func (s *Slot) Roll() *Roll {
 		s.compiler.deferred.handlers = append(s.compiler.deferred.handlers, func(t *template) {
 			if t == own {
 				r.group = sim.DefineGroup(s.compiler.builder, "all "+t.name, t.kind.Set())
+				r.group.Close()
 			}
 		})
 	}

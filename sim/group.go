@@ -20,6 +20,8 @@ type Group struct {
 	kinds KindSet
 	// added lists the entities of other kinds that setup has added.
 	added []EntityID
+	// isClosed is set by Close.
+	isClosed bool
 }
 
 // groups is the layer that holds all groups of a model, in one tile.
@@ -30,6 +32,8 @@ type groups struct {
 	kind uint16
 	// keepsLists is declared.Program.KeepMembers.
 	keepsLists bool
+	// possible holds the kinds whose entities can be members of any group.
+	possible KindSet
 }
 
 // everyGroup is the index of the group in the change that a removal makes.
@@ -53,6 +57,9 @@ func DefineGroup(b *Builder, name string, kinds KindSet) *Group {
 	g := &Group{groups: p.groups, name: name, index: len(p.groups.list), kinds: kinds}
 	g.list = append(g.list, g)
 	b.later = append(b.later, func() {
+		if g.possible |= kinds; !g.isClosed {
+			g.possible = AnyKind
+		}
 		for i, kind := range p.EntityKind {
 			if kinds>>kind&1 != 0 {
 				g.Add(EntityID(i + 1))
@@ -73,12 +80,24 @@ func (g *Group) Add(id EntityID) {
 		(*groupsTile)(g.b.initial(g.tile)).grown(g.index).add(id)
 		if g.kinds>>g.b.prog.EntityKind[id-1]&1 == 0 {
 			g.added = append(g.added, id)
+			g.possible |= 1 << g.b.prog.EntityKind[id-1]
 		}
 	}
 }
 
+// Close limits the members to the group's kinds and those of Add, so that Join fails the run. It is
+// for setup. Every region must hear of the removal of an entity that can be a member of any group, so
+// a model with many removals runs better in parallel if all its groups are closed.
+func (g *Group) Close() {
+	g.b.mustBeInSetup("Close")
+	g.isClosed = true
+}
+
 // Join makes the entity a member, unless it is one.
 func (g *Group) Join(c *Context) {
+	if g.isClosed {
+		panic(breach("group %s is closed, so nobody can join it: remove the call of Close from setup", g.name))
+	}
 	if c.self != c.shared.removed {
 		g.write(c, opEnter, c.self, uint64(g.index))
 	}
@@ -131,7 +150,9 @@ func (gs *groups) spawned(c *Context, id EntityID, kind uint16) {
 // removed makes the current entity leave all groups, for good.
 func (gs *groups) removed(c *Context) {
 	c.shared.removed = c.self
-	gs.write(c, opLeave, c.self, everyGroup)
+	if gs.possible>>c.shared.engine.Kind()&1 != 0 {
+		gs.write(c, opLeave, c.self, everyGroup)
+	}
 }
 
 func (gs *groups) write(c *Context, op uint8, id EntityID, group uint64) {

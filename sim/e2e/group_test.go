@@ -66,6 +66,46 @@ func TestBroadcastReachesExactlyTheVisibleMembers(t *testing.T) {
 	})
 }
 
+// removalCounter is an engine that counts the writes of removals.
+type removalCounter struct {
+	sim.Engine
+	kind   uint16
+	writes int
+}
+
+func (*removalCounter) Remove()              {}
+func (e *removalCounter) Kind() uint16       { return e.kind }
+func (e *removalCounter) Change(*sim.Change) { e.writes++ }
+
+func TestOnlyPossibleMembersTellTheGroupsOfTheirRemoval(t *testing.T) {
+	for closed, want := range [][]int{{1, 1, 1}, {1, 1, 1}, {1, 1, 0}} {
+		m := sim.Define(sim.Model{Name: "clubs"}, func(b *sim.Builder, _ *struct{}) error {
+			b.SetLimits(sim.Limits{Lookahead: sim.Second})
+			born, added := sim.DefineKind[int](b, "born", ""), sim.DefineKind[int](b, "added", "")
+			sim.DefineKind[int](b, "outsider", "")
+			groups := []*sim.Group{sim.DefineGroup(b, "kin", born.Set()), sim.DefineGroup(b, "club", 0)}
+			groups[1].Add(sim.Add(added, sim.Vec{}, 0))
+			for _, g := range groups[:closed] {
+				g.Close()
+			}
+			return nil
+		})
+		p, err := sim.NewProgram(m, m.NewParams(), sim.Space{}, 1, 1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for kind := range want {
+			e := &removalCounter{kind: uint16(kind)}
+			c := sim.NewContext(e)
+			c.Bind(p)
+			c.Begin(0, 1, nil, new(sim.Message))
+			if c.Remove(); e.writes != want[kind] {
+				t.Errorf("with %d closed groups, %s writes %d times", closed, p.Kinds[kind].Name, e.writes)
+			}
+		}
+	}
+}
+
 func TestPayloadWithSlicesIsCopiedWhenItIsSent(t *testing.T) {
 	type plan struct {
 		Name  string
@@ -95,6 +135,12 @@ func TestBadUseOfGroupsPayloadsAndLimitsIsNamed(t *testing.T) {
 			g := sim.DefineGroup(b, "a", 0)
 			sim.OnStart(k, func(*sim.Context, *body) { g.Add(1) })
 		},
+		"group a is closed": func(b *sim.Builder, k sim.Kind[body]) {
+			g := sim.DefineGroup(b, "a", 0)
+			g.Close()
+			sim.OnStart(k, func(c *sim.Context, _ *body) { g.Join(c) })
+		},
+		"seen within -1 m": func(_ *sim.Builder, k sim.Kind[body]) { k.ExpectSeenWithin(-1) },
 		"event text has a payload of 1048584 bytes": func(b *sim.Builder, k sim.Kind[body]) {
 			e := sim.DefineEvent[[]byte](b, "text", sim.Planned)
 			sim.OnStart(k, func(c *sim.Context, _ *body) { e.Schedule(c, 0, make([]byte, sim.MaxPayload)) })
