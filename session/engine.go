@@ -91,6 +91,7 @@ func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
 		Path:     w.work,
 		Regions:  regions,
 		Workers:  min(o.Workers, regions),
+		Offered:  max(o.Workers, w.Scaling),
 		Recorder: e.simulation.Recorder,
 		Outcome:  out,
 		Wall:     wall,

@@ -1,7 +1,5 @@
 package sim
 
-import "fmt"
-
 // SetSequential is for a model with lookahead 0 and no steps, in which one event often causes
 // another at the same time. Observations of one time then count in the order in which they were
 // made, instead of by priority and sender, so a gauge keeps the level that was set last. A run that
@@ -25,15 +23,17 @@ func (p *Program) NeedsOneRegion() bool { return p.Limits.Lookahead == 0 || p.Is
 // WhyOneRegion says why the program cannot be divided into regions, as a clause that follows
 // "because", and what to do about it. Both are empty if it can be divided.
 func (p *Program) WhyOneRegion() (reason, remedy string) {
-	switch lookahead := p.Limits.Lookahead; {
+	const askPlan = `let "simnode plan" look for a lookahead that pays`
+	switch {
 	case !p.NeedsOneRegion():
 		return "", ""
 	case p.Steps.Activation == OneAfterAnother:
 		return "its activation is " + string(OneAfterAnother),
 			"give the model the activation " + string(InBatches) + ", which comes close to a random order"
-	case lookahead > 0:
-		return "it can stop at any instant", fmt.Sprintf("write \"lookahead: %v\", with which it stops "+
-			"up to a thousandth of its length late", lookahead)
+	case p.Limits.Lookahead > 0:
+		return "it can stop at any instant", askPlan + ", with which it stops up to a thousandth of its length late"
+	case p.IsSequential():
+		return "it has lookahead 0", askPlan
 	}
-	return "it has lookahead 0", "set a lookahead such as 1 ms"
+	return "it has lookahead 0", "give the model a lookahead that holds hundreds of events"
 }

@@ -37,6 +37,8 @@ type Limit struct {
 	Copies string `json:"copies,omitempty"`
 	// FewerNodes is set if the run has had more nodes than its work can use.
 	FewerNodes *FewerNodes `json:"fewer_nodes,omitempty"`
+	// FewRegions is set if the run had no regions for more workers.
+	FewRegions *FewRegions `json:"few_regions,omitempty"`
 	// Rollback names the cause if the run has repeated work, for example because a hint was wrong.
 	Rollback string `json:"rollback,omitempty"`
 }
@@ -201,6 +203,9 @@ func (l *Limit) String() string {
 		if *p.share >= 0.01 {
 			list = append(list, fmt.Sprintf("%s %.0f %%", p.name, 100**p.share))
 		}
+	}
+	if l.FewRegions != nil { // handlers take all of one worker's time, whatever keeps the others idle
+		longNames["handlers"] = l.FewRegions.name()
 	}
 	verdict := cmp.Or(longNames[l.By], l.By) + " (" + strings.Join(list, ", ") + ")"
 	if len(l.Ordered) > 0 {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"math"
 	"path/filepath"
 	"slices"
 	"text/tabwriter"
@@ -102,12 +103,39 @@ func (s *Summary) usefulRemarks() (names []string) {
 			names = append(names, "regions", "workers", "layout")
 		}
 	}
-	const gainOfSpeculation = 0.5 // that of a second worker, at best
-	if l.Sync != nil && l.Sync.WouldPay && costly(gainOfSpeculation) {
+	const gainOfWorker = 0.5 // that of a second one, at best
+	if l.FewRegions != nil && costly(gainOfWorker) {
+		names = append(names, "limited by", "layout")
+	}
+	if l.Sync != nil && l.Sync.WouldPay && costly(gainOfWorker) {
 		names = append(names, "sync")
 	}
 	if costly(l.Ghosts) {
 		names = append(names, "copies")
 	}
 	return names
+}
+
+// Number is an answer with its value, which is NaN if it has none. It is for simnode itself.
+type Number struct {
+	Path  string
+	Value float64
+}
+
+// Numbers returns those answers of the format Short that are numbers, or have no value.
+func (s *Summary) Numbers() (list []Number, _ error) {
+	values, err := s.values()
+	if err != nil {
+		return nil, err
+	}
+	for _, path := range s.answers(shortAnswers) {
+		switch value := values[path].(type) {
+		case nil:
+			list = append(list, Number{path, math.NaN()})
+		case json.Number:
+			x, _ := value.Float64() // it was written from a float or an integer
+			list = append(list, Number{path, x})
+		}
+	}
+	return list, nil
 }

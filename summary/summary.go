@@ -223,7 +223,9 @@ func (s *Summary) facts() []report.Fact {
 	if s.Limit != nil && s.Limit.Rollback != "" {
 		facts = append(facts, report.Fact{Name: "rollback", Value: s.Limit.Rollback + "; the run repeated work, with the same results"})
 	}
-	if s.Layout != "" {
+	if s.Limit != nil && s.Limit.FewRegions != nil {
+		facts = append(facts, report.Fact{Name: "layout", Value: s.Limit.FewRegions.String()})
+	} else if s.Layout != "" {
 		facts = append(facts, report.Fact{Name: "layout", Value: s.Layout})
 	}
 	if s.Limit != nil && s.Limit.Sync != nil {

@@ -44,7 +44,9 @@ type Run struct {
 	Level     record.Level
 	Regions   int
 	// Workers is the total over all nodes.
-	Workers  int
+	Workers int
+	// Offered is the number of workers that a run in one process could have had, or 0.
+	Offered  int
 	Recorder *record.Recorder
 	Outcome  *node.Outcome
 	// Wall is the wall time that the events took.
@@ -58,6 +60,8 @@ type Run struct {
 	ShowBalance bool
 	// ShowSync names the synchronization even if the run has never speculated.
 	ShowSync bool
+	// IsConservative is set if the run was not allowed to speculate.
+	IsConservative bool
 	// Note is a warning from the spot check of a resumed run, if any.
 	Note string
 	// Programs becomes Summary.Programs.
@@ -159,6 +163,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 			s.Limit.Pace.FullDetail = r.keptFullDetail(s)
 		}
 		s.Limit.FewerNodes = r.fewerNodes(s.Limit)
+		s.Limit.FewRegions = r.fewRegions(s.Limit)
 		s.Limit.Ordered = r.ordered(s.Limit)
 		s.Limit.Rollback = string(out.Rollback)
 	}

@@ -16,7 +16,7 @@ func (s *Sweep) completeOptions(o Options) Options {
 	o.Regions = 1
 	o = o.withDefaults()
 	o.Notify(diagnosis.WarningMark + fmt.Sprintf("--regions %d is not used, because the scenario has lookahead 0, "+
-		"or stops at any instant, and runs in one region: omit the flag, or set a lookahead such as 1 ms", asked))
+		"or stops at any instant, and runs in one region: omit the flag, since each core gets a run of its own", asked))
 	return o
 }
 

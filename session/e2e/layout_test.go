@@ -43,7 +43,8 @@ func TestARunChoosesItsRegionsUnlessTheyAreGiven(t *testing.T) {
 		t.Errorf("with 4 regions:\n%s", text)
 	}
 	chosen, text := run(session.Options{File: file, Out: filepath.Join(dir, "c"), Sync: "conservative"})
-	said := strings.Contains(text, "chosen for 1 event per lookahead; override with --regions\n")
+	said := strings.Contains(text, "limited by its one region (") && strings.Contains(text,
+		"1 region, because a lookahead of 1ns holds only 1 event, and --sync conservative forbids speculation; more workers would not help\n")
 	if chosen.Digest != given.Digest || chosen.Regions != 1 || chosen.Workers != 1 || !said {
 		t.Errorf("by default, want digest %s:\n%s", given.Digest, text)
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/simnode/simnode/internal/results/titles"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/internal/saved/spotcheck"
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -140,6 +141,7 @@ func (p *Plan) Summarize(r summary.Run) (*summary.Summary, error) {
 	if !arithmetic.IsBuiltIn(p.Model) {
 		_, r.Programs = version.Trace(p.listedBuilds(), spotcheck.Origins(p.Builds))
 	}
+	r.IsConservative = p.Spec.Sync == lbts.Conservative.String()
 	r.ShowBalance = p.Spec.Balance != ""
 	if r.ShowSync = p.Spec.Sync != ""; r.ShowSync && r.Outcome.Speculation.Rounds == 0 {
 		onNodes := slices.ContainsFunc(r.Outcome.Spent, func(s node.Spent) bool { return s.Node != "" })
