@@ -13,7 +13,6 @@ import (
 	"github.com/simnode/simnode/internal/base/cputime"
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/formats/written"
-	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/session/supervisor"
 	"github.com/simnode/simnode/summary"
@@ -49,9 +48,21 @@ func (r *local) performMeasured(ctx context.Context, w *workspace) (_ *summary.S
 		// The runtime counts the collector's waits for a processor too.
 		others := max(cputime.Used(began)-w.ledger.Now(time.Time{}), 0)
 		s.Scaling = scalingOf(w.ledger.Close(min(collectorTime()-collected, others)))
+		s.Scaling.Sync = methodOf(s.Limit)
 		s.Scaling.ProcessorShare, s.Scaling.Slowed = cputime.Slowed(cputime.Since(began))
 	}
 	return s, err
+}
+
+// methodOf returns summary.Scaling.Sync.
+func methodOf(l *summary.Limit) string {
+	switch {
+	case l == nil || l.Sync == nil || l.Sync.Rounds == 0:
+		return "conservative"
+	case l.Sync.Mode == "speculative":
+		return l.Sync.Mode
+	}
+	return "both"
 }
 
 // checkProfile refuses a profile that cannot be written, or would replace a user's file. It does not
@@ -103,14 +114,13 @@ func writeProfile(path string, profile []byte) error {
 }
 
 func (o *Options) checkScaling() error {
-	sync, _ := lbts.ParseSync(o.Sync) // Plan.Check reports an invalid value
 	paced := o.Pace != "" && o.Pace != "none"
 	waits := o.View != nil || len(o.Participants) > 0 || paced
 	switch {
 	case o.Scaling < 0 || o.Scaling > node.MaxRegions:
 		return usage.Errorf("--scaling %d: use a number of cores from 1 to %d", o.Scaling, node.MaxRegions)
-	case o.Workers > 1 || o.Nodes > 0 || sync == lbts.Speculative:
-		return usage.Errorf("--scaling times a conservative run on one worker: omit --workers, --nodes and --sync")
+	case o.Workers > 1 || o.Nodes > 0:
+		return usage.Errorf("--scaling times a run on one worker: omit --workers and --nodes")
 	case waits || o.Data != "":
 		return usage.Errorf("--scaling times a run that never waits: omit --data, --pace, --view and participants")
 	}

@@ -2,6 +2,7 @@ package summary
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 )
 
@@ -13,6 +14,8 @@ type Scaling struct {
 	Cores  []int        `json:"cores"`
 	Stages []StageTimes `json:"stages"`
 	Total  StageTimes   `json:"total"`
+	// Sync is "conservative", "speculative", or "both" if the run has given speculation up.
+	Sync string `json:"sync"`
 	// ProcessorShare is the share of the wall time for which the run had a processor.
 	ProcessorShare float64 `json:"processor_share"`
 	// Slowed is set if ProcessorShare is low. The times do not include the waits for a processor.
@@ -38,8 +41,9 @@ func (s *Scaling) print(b *bytes.Buffer) {
 		stage.print(b)
 	}
 	s.Total.print(b)
-	fmt.Fprintln(b, "  The times are for the whole command, without speculation. Regions add overhead, so measure")
-	fmt.Fprintln(b, "  speedup against a run with --regions 1, not against the one-core column.")
+	method := map[string]string{"speculative": "with speculation", "both": "which speculated for a while"}[s.Sync]
+	fmt.Fprintf(b, "  The times are for the whole command, %s. Regions add overhead,\n", cmp.Or(method, "without speculation"))
+	fmt.Fprintln(b, "  so measure speedup against a run with --regions 1, not against the one-core column.")
 	if s.Slowed {
 		fmt.Fprintf(b, "  The run had a processor for only %.0f %% of its time. The waits are not counted,\n",
 			100*s.ProcessorShare)
