@@ -22,7 +22,7 @@ const (
 )
 
 // ErrSampleTooShort means that a sample has not got far enough to say anything about the rest.
-var ErrSampleTooShort = errors.New("the first instant or step of simulated time has not ended")
+var ErrSampleTooShort = errors.New("the first instants or the first step of simulated time have not ended")
 
 // Sampler runs a program in one region for a limited wall time, and measures what it costs.
 type Sampler struct {
@@ -108,6 +108,8 @@ func (s *Sampler) Run(ctx context.Context, limit time.Duration) (*forecast.Sampl
 		return nil, err
 	case s.sample.Reached() <= sim.Time(s.sample.Clock.First) && s.sample.Reached() < s.stepper.End():
 		return nil, s.unstarted(cmp.Or(full, ErrSampleTooShort))
+	case !s.hasEnded() && s.sample.HasOnlyBursts():
+		return nil, s.unstarted(cmp.Or(full, ErrSampleTooShort))
 	case isCut && full == nil && s.sample.IsWithinFirstStep():
 		// What was cut off has taken longer than all the phases before it, so they are no guide.
 		return nil, s.unstarted(ErrSampleTooShort)
@@ -119,8 +121,8 @@ func (s *Sampler) Run(ctx context.Context, limit time.Duration) (*forecast.Sampl
 // run runs the periods after that of the start events.
 func (s *Sampler) run(ctx context.Context, limit time.Duration) (err error) {
 	began := time.Now()
-	for err == nil && !s.hasEnded() && time.Since(began) < limit {
-		if time.Since(began) > limit/2 {
+	for err == nil && !s.hasEnded() && (time.Since(began) < limit || s.sample.EndsInBurst()) {
+		if time.Since(began) > limit/2 && !s.sample.EndsInBurst() {
 			if repeated := s.onlookers(); repeated != nil {
 				return s.skim(ctx, repeated, began.Add(limit))
 			}
@@ -194,13 +196,11 @@ func (s *Sampler) runPeriod(ctx context.Context, until sim.Time, bound func() si
 	p.Summed = s.sink.summed
 	p.Changes, p.Patches = s.engine.changes.take(), s.engine.patches.take()
 	p.Population = s.population()
-	for _, probe := range s.open {
-		p.StateBytes += float64(s.plain[probe.to.kind].store.Size()) / float64(p.Probes)
-	}
 	if r.view != nil {
 		p.Published = r.view.count
 	}
 	s.sample.Periods, s.probes = append(s.sample.Periods, p), append(s.probes, s.open)
+	s.markBursts()
 	return nil
 }
 

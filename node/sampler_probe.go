@@ -19,7 +19,7 @@ type probe struct {
 	from, to probedEntity
 	// published is set if the receiver has published.
 	published bool
-	probedEffects
+	spawns    bool
 }
 
 type probedEntity struct {
@@ -71,7 +71,6 @@ func (s *Sampler) runProbe(until sim.Time) error {
 
 // probed returns h with a probe of its event.
 func (s *Sampler) probed(t eventType, h sim.Handler) sim.Handler {
-	hasCodec := s.prog.Kinds[t.kind].HasStateCodec()
 	return func(c *sim.Context, state unsafe.Pointer, m *sim.Message) {
 		r, e := s.r, s.r.self
 		p := probe{to: s.describe(r.slot, m.Time)}
@@ -88,14 +87,12 @@ func (s *Sampler) probed(t eventType, h sim.Handler) sim.Handler {
 		if own && s.expected.entity == e.id {
 			gap = m.Time.Sub(s.expected.last)
 		}
-		s.engine.isProbe, s.engine.effects = true, probedEffects{}
+		s.engine.hasSpawned = false
 		h(c, state, m)
-		s.engine.isProbe, p.probedEffects = false, s.engine.effects
-		p.publishes = s.publications() > sent
-		p.final = p.final || e.flags&flagRemoving != 0 || hasCodec
+		p.spawns = s.engine.hasSpawned
 		p.published = r.view != nil && r.view.published(r.slot)
 		s.open = append(s.open, p)
-		s.learn(t, gap, !own || e.seq > seq+1 || p.publishes || e.flags&flagRemoving != 0)
+		s.learn(t, gap, !own || e.seq > seq+1 || s.publications() > sent || e.flags&flagRemoving != 0)
 	}
 }
 
@@ -111,13 +108,12 @@ func (s *Sampler) describe(slot uint32, t sim.Time) probedEntity {
 // Divide adds to each period of the sample how its work divides in a layout.
 func (s *Sampler) Divide(ctx context.Context, l forecast.Layout) error {
 	divide := s.inSpace
-	var byID []uint16
 	if s.r.view == nil {
 		w, owner, err := partitioned(ctx, &s.prog, Options{Regions: l.Regions}, nil)
 		if err != nil {
 			return err
 		}
-		w.apart, byID = w.leastApart(ctx), owner
+		w.apart = w.leastApart(ctx)
 		divide = func(_ context.Context, probes []probe, _ int) (*world, []uint16, error) {
 			return w, regionsByID(probes, owner, l.Regions), nil
 		}
@@ -132,9 +128,7 @@ func (s *Sampler) Divide(ctx context.Context, l forecast.Layout) error {
 		if p.Divisions == nil {
 			p.Divisions = map[forecast.Layout]forecast.Division{}
 		}
-		d := w.division(probes, regions, l)
-		d.RoundEnds = w.roundEnds(probes, byID)
-		p.Divisions[l] = d
+		p.Divisions[l] = w.division(probes, regions, l)
 		if took := w.timeLocating(probes); took > 0 {
 			locating = append(locating, took)
 		}

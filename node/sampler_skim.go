@@ -34,7 +34,8 @@ type habit struct {
 	// gaps counts the probes by the time since the entity's last event, where that is known.
 	gaps map[sim.Duration]int
 	// acts is set if any came from another entity or may have affected one.
-	acts bool
+	acts   bool
+	crowds crowds
 }
 
 // learn adds a probe to the habit of its type. gap is 0 if it is not known.
@@ -45,6 +46,7 @@ func (s *Sampler) learn(t eventType, gap sim.Duration, acts bool) {
 		s.habits[t] = h
 	}
 	h.probes, h.acts = h.probes+1, h.acts || acts
+	h.crowds.note(s.r.now, len(s.sample.Periods))
 	if gap > 0 && !h.acts {
 		h.gaps[gap]++
 	}

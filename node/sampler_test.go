@@ -143,10 +143,6 @@ func TestSamplerCountsEventsWindowsAndThoseFromOtherNodes(t *testing.T) {
 			if s.Skipped != nil || math.Abs(all/(64*end.Seconds())-1) > 0.01 || math.Abs(per-16) > 1 || (s.Reached() == s.End) != (end < sim.Day) {
 				t.Errorf("%v: %.0f events, %.1f per lookahead, up to %v without %q", end, all, per, s.Reached(), s.Skipped)
 			}
-			// Each send takes a second, in which there are 64 events.
-			if per := s.EventsPerRound(four); per < 16 || per > 80 || s.Periods[1].Divisions[four].RoundEnds[0] != sim.Second {
-				t.Errorf("%v: %.1f events per round", end, per)
-			}
 			last := s.Periods[len(s.Periods)-2].Divisions
 			if a, b := last[two], last[four]; math.Abs(a.RemoteEvents-0.5) > 0.15 || b.RemoteEvents < 0.999 || a.Busiest > 0.65 || b.Busiest > 0.4 {
 				t.Errorf("%v: on two nodes %+v, on four %+v", end, a, b)

@@ -68,9 +68,9 @@ func (s *Sampler) takeTrialStart() {
 }
 
 // Try measures the engine's own work in one process of the given layout. limit is the approximate
-// wall time to spend. Try may be called once, after Run. o.Ledger must be a new ledger for the
-// layout's workers. Try uses o.Reducer and the options that NewSampler uses. It returns nil if the
-// sample is too small or cannot be continued, or as soon as ctx is done or the memory runs out.
+// wall time to spend. Try must follow Run. o.Ledger must be a new ledger for the layout's workers.
+// Try uses o.Reducer, o.Sync and the options that NewSampler uses. It returns nil if the sample is
+// too small or cannot be continued, or as soon as ctx is done or the memory runs out.
 func (s *Sampler) Try(ctx context.Context, l forecast.Layout, o Options, limit time.Duration) *forecast.Trial {
 	ctx, stop := footprint.Watch(ctx, footprint.NewGuard())
 	defer stop()
@@ -91,9 +91,9 @@ func (s *Sampler) try(ctx context.Context, l forecast.Layout, o Options, limit t
 	}
 	o = Options{
 		Sink: o.Sink, Reducer: o.Reducer, Trace: o.Trace, Tracks: o.Tracks, Ledger: o.Ledger,
-		Regions: l.Regions, Workers: 1, Restore: from.image.Restore(), StopWait: limit,
+		Regions: l.Regions, Workers: 1, Sync: o.Sync, Restore: from.image.Restore(), StopWait: limit,
 	}
-	c, err := prepare(ctx, &from.prog, o)
+	c, err := prepare(ctx, new(from.prog), o)
 	if err != nil {
 		return nil
 	}
@@ -111,6 +111,7 @@ func (s *Sampler) try(ctx context.Context, l forecast.Layout, o Options, limit t
 		Length:   reached.Sub(from.image.At),
 		Events:   events,
 		Cuts:     c.cuts,
+		Rounds:   c.speculation.Rounds,
 		Work:     estimates[0],
 		Computed: estimates[len(estimates)-2],
 	}

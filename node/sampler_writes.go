@@ -1,9 +1,45 @@
 package node
 
 import (
+	"unsafe"
+
 	"github.com/simnode/simnode/internal/sizing/forecast"
 	"github.com/simnode/simnode/sim"
 )
+
+// probingEngine is a region that notes the spawns and writes of events.
+type probingEngine struct {
+	*region
+	// hasSpawned is cleared before a probe.
+	hasSpawned bool
+	// changes and patches count the writes of the current period, whether or not in a probe.
+	changes, patches writeCount
+}
+
+// noteEffects puts a probingEngine between the handlers and the region. No event may have run yet.
+func (s *Sampler) noteEffects() {
+	r := s.r
+	s.engine = probingEngine{region: r}
+	r.ctx = sim.NewContext(&s.engine)
+	states := r.ctx.Bind(r.world.prog)
+	copy(states, r.tiles.states)
+	r.tiles.states = states
+}
+
+func (p *probingEngine) Spawn(kind uint16, at sim.Vec) (sim.EntityID, unsafe.Pointer) {
+	p.hasSpawned = true
+	return p.region.Spawn(kind, at)
+}
+
+func (p *probingEngine) Change(ch *sim.Change) {
+	p.changes.add(p.world.prog, ch.Tile, usualChangeSize)
+	p.region.Change(ch)
+}
+
+func (p *probingEngine) Patch(patch sim.Patch) {
+	p.patches.add(p.world.prog, patch.Tile, 8*len(patch.Words))
+	p.region.Patch(patch)
+}
 
 // usualChangeSize is that of a packed change with a ticket and a value.
 const usualChangeSize = leastChangeSize + 2*8

@@ -36,6 +36,9 @@ type planFlags struct {
 	latency, sample time.Duration
 }
 
+// workerCount returns the number of workers on each node.
+func (f planFlags) workerCount() int { return cmp.Or(f.Workers, limits.Processors()) }
+
 const (
 	// plannedNodes is the default of --nodes.
 	plannedNodes = 64
@@ -80,7 +83,7 @@ Exit codes: 0 done, 1 the model failed, 2 bad usage or scenario, 130 interrupted
 		if err != nil {
 			return err
 		}
-		p.Advice += e.adviceOnLookahead(cmd.Context(), f, p)
+		e.adviseOnLookahead(cmd.Context(), f, p)
 		if err := cmd.Context().Err(); err != nil {
 			return err
 		}
@@ -117,6 +120,8 @@ type sampledRun struct {
 	busyNote string
 	// trial is nil if the engine's own costs could not be measured.
 	trial *forecast.Trial
+	// speculation is nil unless speculating regions have had a trial too.
+	speculation *forecast.Trial
 	// sweep describes the sweep of which this is one run, if any.
 	sweep string
 	// tooLarge says why there is no sample, if the model is too large for this process or the time.
@@ -141,7 +146,7 @@ func (e *Env) plan(ctx context.Context, f planFlags) (*planJSON, error) {
 	if err != nil {
 		return nil, err
 	}
-	most, workers := cmp.Or(f.Nodes, plannedNodes), cmp.Or(f.Workers, limits.Processors())
+	most, workers := cmp.Or(f.Nodes, plannedNodes), f.workerCount()
 	r.layouts = layoutsOf(r.plan, most, workers)
 	if r.tooLarge != nil {
 		return r.describeMemory(f.latency, footprint.Free()), nil
@@ -172,20 +177,24 @@ func (e *Env) plan(ctx context.Context, f planFlags) (*planJSON, error) {
 	r.noteLiveHeap()
 	process := r.chooseRegions()
 	for _, l := range r.layouts {
-		err := sampler.Divide(ctx, l)
-		if other, ok := speculating(r.plan, l); err == nil && ok && other != l {
-			err = sampler.Divide(ctx, other)
-		}
-		if err != nil {
+		if err := sampler.Divide(ctx, l); err != nil {
 			return nil, err
 		}
 	}
-	if err := r.try(ctx, sampler, process, f.sample); err != nil {
+	if r.trial, err = r.try(ctx, sampler, process, lbts.Conservative, f.sample); err != nil {
 		return nil, err
 	}
 	costs := choice.Usual(f.latency)
 	if r.trial != nil {
 		costs = r.sample.Measured(costs, r.trial)
+	}
+	if l, ok := r.speculating(process, costs); ok {
+		if err := sampler.Divide(ctx, l); err != nil {
+			return nil, err
+		}
+		if r.speculation, err = r.try(ctx, sampler, l, lbts.Speculative, f.sample); err != nil {
+			return nil, err
+		}
 	}
 	return r.describe(costs), nil
 }
@@ -206,18 +215,21 @@ func (r *sampledRun) chooseRegions() forecast.Layout {
 	return *l
 }
 
-// try makes the trial, if the layout has several regions.
-func (r *sampledRun) try(ctx context.Context, s *node.Sampler, l forecast.Layout, sample time.Duration) error {
+// try makes a trial, if the layout has several regions.
+func (r *sampledRun) try(
+	ctx context.Context, s *node.Sampler, l forecast.Layout, sync lbts.Sync, sample time.Duration,
+) (*forecast.Trial, error) {
 	if l.Regions == 1 {
-		return nil
+		return nil, nil
 	}
 	options, err := r.options(parallel.NewLedger(l.Workers))
 	if err != nil {
-		return err
+		return nil, err
 	}
+	options.Sync = sync
 	// Several regions may be far slower than one, and a small run should be planned quickly.
-	r.trial = s.Try(ctx, l, options, min(sample/4, 2*time.Second+r.sample.Work().Busy))
-	return ctx.Err()
+	trial := s.Try(ctx, l, options, min(sample/4, 2*time.Second+r.sample.Work().Busy))
+	return trial, ctx.Err()
 }
 
 // options returns the options of a sample or a trial, with a recorder that writes no files.
@@ -300,12 +312,14 @@ func layoutsOf(p *session.Plan, most, workers int) []forecast.Layout {
 	return layouts
 }
 
-// speculating returns the layout that a run has instead of l if it speculates, and whether it may.
-func speculating(p *session.Plan, l forecast.Layout) (forecast.Layout, bool) {
-	if l.Nodes == 1 && p.Spec.Regions == 0 {
-		l.Regions = choice.SpeculativeRegions(p.Program, l.Regions, l.Workers)
+// speculating returns the layout that one process has instead of l if it speculates, and whether
+// that is worth a trial.
+func (r *sampledRun) speculating(l forecast.Layout, costs choice.Costs) (forecast.Layout, bool) {
+	p, t := r.plan, r.sample.Time(l, costs)
+	isStuck := t.MostlyWaits() || t.Total() > r.sample.Time(r.layouts[0], costs).Total()
+	if p.Spec.Regions == 0 {
+		l.Regions = choice.SpeculativeRegions(p.Program, p.Regions(l.Workers), l.Workers)
 	}
 	sync, _ := lbts.ParseSync(p.Spec.Sync) // Plan.Check has accepted it
-	chosen := sync == lbts.Auto && choice.MaySpeculate(p.Program) && l.Nodes <= choice.MostSpeculating
-	return l, (chosen || sync == lbts.Speculative) && l.Regions > 1 && (l.Nodes == 1 || p.Pace == 0)
+	return l, sync == lbts.Speculative || (sync == lbts.Auto && choice.MaySpeculate(p.Program) && isStuck)
 }

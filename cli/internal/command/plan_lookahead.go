@@ -5,48 +5,96 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/simnode/simnode/internal/sizing/forecast"
 	"github.com/simnode/simnode/sim"
 )
 
-// This file tells a long run of platforms with lookahead 0 what a short lookahead would gain.
+// This file finds the shortest lookahead that pays for a long run of platforms in one region.
 
 const (
-	// longRun is the least length of such a run, in samples. The second sample then costs little.
+	// longRun is the least length of such a run, in samples. Further samples then cost little.
 	longRun = 6
-	// lookaheadShare is the most that the lookahead takes of the time between an entity's events.
-	lookaheadShare = 0.001
+	// mostLookaheads is the number of lookaheads that are sampled at most.
+	mostLookaheads = 3
 )
 
-// adviceOnLookahead samples the scenario again with a lookahead, and returns the sentences to add to
-// the advice of p. They are empty if the run is short, or cannot have a lookahead.
-func (e *Env) adviceOnLookahead(ctx context.Context, f planFlags, p *planJSON) string {
-	r := p.run
-	isPlainRun := r.sample != nil && !p.isFull && r.sweep == "" && r.plan.Pace == 0
-	if !isPlainRun || !r.plan.Program.IsSequential() || p.Layouts[0].Wall < longRun*f.sample.Seconds() {
-		return ""
-	}
-	lookahead := shortLookahead(p.EndTime * float64(p.Entities) / p.Events)
-	flags := *f.RunFlags
-	flags.Set = append(slices.Clip(flags.Set), "lookahead="+lookahead.String())
-	f.RunFlags = &flags
-	other, err := e.plan(ctx, f)
-	if err != nil || other.run.sample == nil {
-		return "" // a Go model lacks the key, and a radio without a least delay needs 0
-	}
-	best, now := other.Layouts[other.Recommended], p.Layouts[0].Wall
-	if best.Wall >= now || best.Regions == 1 {
-		return fmt.Sprintf(` With "lookahead: %v" it could use more, but would be no faster.`, lookahead)
-	}
-	return fmt.Sprintf(` With "lookahead: %v", which delays each request and each answer by that time, `+
-		"%s would take %s instead of %s.", lookahead, best.name(), roughly(best.Wall), roughly(now))
+// lookaheadJSON describes a lookahead with which a run would be faster.
+type lookaheadJSON struct {
+	Lookahead float64 `json:"lookahead_s"`
+	Workers   int     `json:"workers"`
+	Wall      float64 `json:"wall_s"`
+	// Answers come from runs with so many Seeds, up to the simulated time Until.
+	Until   float64     `json:"until_s"`
+	Seeds   int         `json:"seeds"`
+	Answers []shiftJSON `json:"answers"`
+
+	lookahead sim.Duration
+	// failure says why the answers could not be compared.
+	failure error
 }
 
-// shortLookahead returns a power of ten from 1 ns to 1 s that is short beside the mean time between
-// the events of an entity, in seconds.
-func shortLookahead(betweenEvents float64) sim.Duration {
-	d := sim.Second
-	for d > 1 && d.Seconds() > lookaheadShare*betweenEvents {
-		d /= 10
+// adviseOnLookahead samples the scenario again with lookaheads, and adds what it finds to p.
+func (e *Env) adviseOnLookahead(ctx context.Context, f planFlags, p *planJSON) {
+	r := p.run
+	isPlainRun := r.sample != nil && !p.isFull && r.sweep == "" && r.plan.Pace == 0
+	if !isPlainRun || !r.plan.Program.IsSequential() {
+		return
 	}
-	return d
+	now := p.Layouts[0].Wall
+	switch {
+	case now < longRun*f.sample.Seconds():
+		p.Advice += fmt.Sprintf(" No lookahead was tried, because the run is shorter than %d samples.", longRun)
+		return
+	case f.workerCount() == 1:
+		p.Advice += " To see whether a lookahead would pay on more cores, pass --workers."
+		return
+	}
+	best, tried := e.fastestLookahead(ctx, f, p)
+	switch {
+	case best == nil && tried:
+		// A Go model lacks the key, and a radio without a least delay needs 0.
+	case best == nil:
+		p.Advice += " A lookahead would not pay, because only a very long one would hold enough events."
+	case now < forecast.PayingGain(best.Workers)*best.Wall:
+		p.Advice += fmt.Sprintf(` A lookahead would hardly pay: at best, with "lookahead: %v", %d workers would take %s.`,
+			best.lookahead, best.Workers, roughly(best.Wall))
+	default:
+		p.Advice += fmt.Sprintf(` The shortest lookahead that pays is "lookahead: %v": %d workers would take %s instead of %s. `+
+			"It delays each request and each answer by that time.",
+			best.lookahead, best.Workers, roughly(best.Wall), roughly(now))
+		best.compareAnswers(ctx, f, r)
+		p.WithLookahead = best
+	}
+}
+
+// fastestLookahead samples rising lookaheads until one pays, and returns the fastest, or nil.
+func (e *Env) fastestLookahead(ctx context.Context, f planFlags, p *planJSON) (best *lookaheadJSON, tried bool) {
+	workers, now := f.workerCount(), p.Layouts[0].Wall
+	hopeful := p.run.sample.HopefulLookaheads(workers)
+	for _, d := range hopeful[:min(len(hopeful), mostLookaheads)] {
+		flags := f.withLookahead(d)
+		flags.Nodes = 1
+		other, err := e.plan(ctx, flags)
+		if err != nil || other.run.sample == nil || other.isFull {
+			break
+		}
+		// The samples reach different times, so only the stretch that both have run is comparable.
+		a, b := p.run.sample, other.run.sample
+		common := min(a.Unbroken(), b.Unbroken())
+		alone := now * b.WorkUntil(common) / a.WorkUntil(common)
+		wall := alone * other.Layouts[len(other.Layouts)-1].Wall / other.Layouts[0].Wall
+		if wall > 0 && (best == nil || wall < best.Wall) {
+			best = &lookaheadJSON{Lookahead: d.Seconds(), Workers: workers, Wall: wall, lookahead: d}
+		}
+		if now >= forecast.PayingGain(workers)*wall {
+			break
+		}
+	}
+	return best, len(hopeful) > 0
+}
+
+func (f planFlags) withLookahead(d sim.Duration) planFlags {
+	f.RunFlags = new(*f.RunFlags)
+	f.Set = append(slices.Clip(f.Set), "lookahead="+d.String())
+	return f
 }

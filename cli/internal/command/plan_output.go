@@ -43,6 +43,8 @@ type planJSON struct {
 	Assumptions []string   `json:"assumptions"`
 	Warnings    []string   `json:"warnings,omitempty"`
 	Paging      pagingJSON `json:"paging"`
+	// WithLookahead is nil unless the run has one region, and a lookahead would pay.
+	WithLookahead *lookaheadJSON `json:"with_lookahead,omitempty"`
 
 	run *sampledRun
 	// holders counts those of Entities that only hold agents.
@@ -97,14 +99,12 @@ func (r *sampledRun) describe(costs choice.Costs) *planJSON {
 		if l.Regions > 1 {
 			row.Sync = lbts.Conservative.String()
 		}
-		if other, ok := speculating(r.plan, r.layouts[i]); ok {
-			t, name := s.SpeculativeTime(other, costs), lbts.Speculative.String()
-			// Fewer regions alone are no reason to speculate.
-			if t.Total() < min(row.Time.Total(), s.Time(other, costs).Total()) || r.plan.Spec.Sync == name {
-				l = other
-				row.Regions = other.Regions
-				row.Time = t
-				row.Sync, row.EventsPerRound = name, math.Round(s.EventsPerRound(l))
+		if trial := r.speculation; trial != nil && l.Nodes == 1 && row.Workers == trial.Layout.Workers {
+			t, ok := s.SpeculativeTime(trial, costs)
+			if name := lbts.Speculative.String(); ok && (t.Total() < row.Time.Total() || r.plan.Spec.Sync == name) {
+				l = trial.Layout
+				row.Regions, row.Time = l.Regions, t
+				row.Sync, row.EventsPerRound = name, math.Ceil(float64(trial.Events)/float64(trial.Rounds))
 			}
 		}
 		if pace := r.plan.Pace; pace > 0 {
@@ -161,6 +161,9 @@ func (r *sampledRun) assumptions() (list []string) {
 			add("But the load was still falling, to %.0f %%: the run may be shorter. Use a longer --sample.", 100*growth)
 		}
 	}
+	if late := slices.IndexFunc(s.Periods, func(p forecast.Period) bool { return p.IsBurst && p.From > 0 }); late >= 0 && s.Done() < 0.9 {
+		add("The burst of events before %v does not recur.", s.Periods[late].To)
+	}
 	// A population that keeps doubling may need most of its memory in the last few steps.
 	if g, ok := s.StillGrowing(); ok && s.Reached() < s.End && s.Skipped == nil {
 		add("The population stops growing. But in the second half of the sample it grew from %s to %s %s: "+
@@ -179,7 +182,12 @@ func (r *sampledRun) assumptions() (list []string) {
 		add("The run keeps to its pace of %g; use --pace none to see how fast it could be.", r.plan.Pace)
 	}
 	if r.plan.Spec.Sync == lbts.Speculative.String() {
-		add("--sync speculative is not used with a single region, or in a paced run on several nodes.")
+		add("--sync speculative is not used with a single region, or on several nodes.")
+	}
+	if r.speculation != nil {
+		add("Speculation gains as much as in a trial with %d regions.", r.speculation.Layout.Regions)
+	} else if r.plan.Spec.Sync == lbts.Speculative.String() && len(r.layouts) > 1 {
+		add("All times are conservative ones, because speculation could not be measured in a trial.")
 	}
 	if r.trial != nil {
 		add("Time slices, the scheduler's lock, cuts and merging cost the same as in a trial with %d regions.", r.trial.Layout.Regions)
@@ -204,7 +212,7 @@ func (p *planJSON) advice() string {
 		text += fmt.Sprintf(" That is only %.1f times as fast as one worker, so fewer may be enough.", speedup)
 	}
 	if chosen.EventsPerRound > 0 {
-		text += fmt.Sprintf(" With --sync speculative, a round contains about %s.", wording.Counted(int(chosen.EventsPerRound), "event"))
+		text += fmt.Sprintf(" With --sync speculative, a window contains about %s.", wording.Counted(int(chosen.EventsPerRound), "event"))
 	}
 	switch {
 	case p.isFull:
@@ -325,6 +333,9 @@ func (p *planJSON) print(w io.Writer) error {
 	}
 	_ = table.Flush() // Writing to a buffer cannot fail.
 	fmt.Fprintf(&b, "\n%s\n", p.Advice)
+	if p.WithLookahead != nil {
+		p.WithLookahead.print(&b)
+	}
 	if len(p.Assumptions) > 0 {
 		fmt.Fprintln(&b, "\nThis assumes:")
 	}

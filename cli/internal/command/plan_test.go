@@ -1,6 +1,7 @@
 package command
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -11,6 +12,8 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/sizing/forecast"
+	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -126,13 +129,19 @@ func TestSummaryNamesTheNodeThatOthersWaitFor(t *testing.T) {
 	}
 }
 
-func TestPlanSpeculatesWhereALookaheadHoldsFewEvents(t *testing.T) {
-	for flags, want := range map[string]string{
-		"": "speculative", "--sync conservative": "conservative", "--pace 1": "conservative", "--set params.lookahead=0.9s": "conservative",
-	} {
-		p := planOf(t, strings.Fields("phold --end 3s --sample 1h --workers 2 --nodes 2 --latency 1s --set params.lookahead=1us "+flags)...)
-		if l := p.Layouts[2]; p.Layouts[0].Sync != "" || l.Sync != want || (l.EventsPerRound > 10) != (want == "speculative") {
-			t.Errorf("%q: got the layouts %+v, want the third to be %s", flags, p.Layouts, want)
+func TestPlanTriesSpeculationWhereALookaheadHoldsFewEvents(t *testing.T) {
+	skipIfShort(t)
+	for flags, tries := range map[string]bool{"": true, "--sync speculative": true, "--sync conservative": false} {
+		p := planOf(t, strings.Fields("phold --set params.entities=4096 --end 60s --sample 1h --workers 4 --nodes 2 "+
+			"--set params.lookahead=1us "+flags)...)
+		if said := strings.Join(p.Assumptions, "\n"); strings.Contains(said, "Speculation gains as much as in a trial") != tries {
+			t.Errorf("%q: it assumes: %s", flags, said)
+		}
+		process := p.Layouts[1]
+		speculates := process.Sync == "speculative"
+		if p.Layouts[0].Sync != "" || p.Layouts[2].Sync != "conservative" || speculates != (process.EventsPerRound > 10) ||
+			(flags != "" && speculates != tries) {
+			t.Errorf("%q: got the layouts %+v", flags, p.Layouts)
 		}
 	}
 }
@@ -176,10 +185,51 @@ func TestPlanSaysWhatAFasterLayoutWouldSave(t *testing.T) {
 
 func TestPlanTellsOnlyALongRunOfQueuesWhatALookaheadWouldGain(t *testing.T) {
 	long := planOf(t, "dispatch", "--end", "36500d", "--sample", "200ms", "--workers", "2", "--nodes", "1")
-	if long.Lookahead != 0 || !strings.Contains(long.Advice, `With "lookahead: `) {
+	if long.Lookahead != 0 || !strings.Contains(long.Advice, " pay") {
 		t.Errorf("got the lookahead %g and the advice %q", long.Lookahead, long.Advice)
 	}
-	if short := planOf(t, "dispatch", "--end", "1d", "--sample", "1h"); strings.Contains(short.Advice, "With") {
+	if short := planOf(t, "dispatch", "--end", "1d", "--sample", "1h"); !strings.Contains(short.Advice, "No lookahead was tried") {
 		t.Errorf("got the advice %q", short.Advice)
+	}
+}
+
+// A visit takes two lookaheads longer, and the lookahead has no bearing on the pauses between visits.
+func TestPlanTellsWhatALookaheadMovesFromWhatItDoesNot(t *testing.T) {
+	const scenario = `model: platforms
+end: 100 d
+templates:
+  depot:
+    parts: {docks: {is: resource, capacity: 100}}
+    rules: [{on: start, do: "for i in range(20): spawn(van)"}]
+  van:
+    parts: {dock: {is: ticket, for: docks}}
+    process: |
+      while true:
+        left = now
+        wait(exponential(10 min))
+        observe(away, now - left)
+        came = now
+        wait(dock.request(at=parent, hold=1 min))
+        observe(stay, now - came)
+        if now > 50 d: observe(late, 1)
+platforms: [{template: depot, count: 1}]
+results: {visit: stay.mean in s, pause: away.mean in s, last: late.mean}
+`
+	f := planFlags{RunFlags: new(RunFlags)}
+	f.File, f.Models = filepath.Join(tempDirWith(t, map[string]string{"s.yaml": scenario}), "s.yaml"), models.All()
+	loaded, err := session.Load(t.Context(), f.Options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	sample := &forecast.Sample{Periods: []forecast.Period{{To: sim.Time(6 * sim.Hour)}}}
+	l := lookaheadJSON{lookahead: sim.Second}
+	l.compareAnswers(t.Context(), f, &sampledRun{plan: loaded, sample: sample})
+	var text bytes.Buffer
+	if l.print(&text); len(l.Answers) != 3 {
+		t.Fatalf("got %s", &text)
+	}
+	visit, pause := l.Answers[0], l.Answers[1]
+	if !visit.IsReal || math.Abs(visit.By-2) > 1e-6 || pause.IsReal || l.Answers[2].Shift != nil {
+		t.Errorf("got %s", &text)
 	}
 }

@@ -91,12 +91,6 @@ func (c Costs) Poll(nodes, partners int) time.Duration {
 	return time.Duration(2*links)*c.OneWay() + time.Duration(2*(links*children+partners))*c.Report
 }
 
-// SpeculativeExchange returns how long nodes wait in each round, for a report to reach the coordinator
-// and a grant to come back.
-func (c Costs) SpeculativeExchange(nodes int) time.Duration {
-	return 2*c.OneWay() + time.Duration(nodes)*c.Report
-}
-
 // saving returns the time needed to save the given number of bytes of state.
 func (c Costs) saving(bytes uint64) time.Duration { return time.Duration(bytes/1000) * c.Copy }
 

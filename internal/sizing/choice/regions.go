@@ -23,9 +23,6 @@ const (
 	leastEntities = 1024
 	// mostSmallRegions limits the number of smaller regions. More regions have shown no gain.
 	mostSmallRegions = 128
-	// MostSpeculating is the largest number of nodes on which a run chooses to speculate. Every
-	// node talks to every other node in each round.
-	MostSpeculating = 16
 	// manyLookaheads is a run length, in lookaheads. In a run at least this long, most lookaheads
 	// are likely to be almost empty.
 	manyLookaheads = 200_000

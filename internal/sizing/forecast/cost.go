@@ -61,17 +61,11 @@ func (t Time) Total() (sum float64) {
 	return sum
 }
 
-// Time returns the computed time of the whole run, if each worker has a processor to itself.
-func (s *Sample) Time(l Layout, c choice.Costs) Time { return s.time(l, c, false) }
-
-// SpeculativeTime is Time for regions that speculate. Imbalance includes what is undone, since a
-// region runs too far only while it would otherwise wait.
-func (s *Sample) SpeculativeTime(l Layout, c choice.Costs) Time { return s.time(l, c, true) }
-
-func (s *Sample) time(l Layout, c choice.Costs, speculative bool) (all Time) {
+// Time returns the computed time of a whole conservative run, if each worker has its own processor.
+func (s *Sample) Time(l Layout, c choice.Costs) (all Time) {
 	e := s.even()
 	for i, weight := range e.weights() {
-		t := e.Periods[i].time(l, c, speculative)
+		t := e.Periods[i].time(l, c)
 		for k, term := range t.Terms() {
 			*all.Terms()[k].Seconds += fp.Unfused(weight * *term.Seconds)
 		}
@@ -79,11 +73,14 @@ func (s *Sample) time(l Layout, c choice.Costs, speculative bool) (all Time) {
 	return all
 }
 
+// MostlyWaits reports whether the workers spend most of the time waiting for each other.
+func (t Time) MostlyWaits() bool { return 2*(t.Imbalance+t.Waiting+t.Lock) > t.Total() }
+
 // inSlices returns the time for which the busiest workers run time slices.
 func (t Time) inSlices() float64 { return t.Handlers + t.Ghosts + t.Imbalance }
 
 // time is the cost model: the wall time of one period in a layout.
-func (p *Period) time(l Layout, c choice.Costs, speculative bool) (t Time) {
+func (p *Period) time(l Layout, c choice.Costs) (t Time) {
 	handlers := p.Handlers.Seconds()
 	recording := p.Recording.Seconds() + each(float64(p.Rows), c.Row)
 	if l.Regions == 1 {
@@ -95,16 +92,7 @@ func (p *Period) time(l Layout, c choice.Costs, speculative bool) (t Time) {
 	handlers += fp.Unfused(c.Crowding*handlers) + p.summing()
 	recording -= p.summing()
 	windows := p.windows(d)
-	meeting := c.Meeting
 	slices := p.slices(l, windows)
-	if speculative {
-		handlers += each(events, c.Log) + each(events*p.StateBytes/1000, c.Copy)
-		// Rounds that are hardly longer than a lookahead save nothing.
-		if rounds := p.rounds(d); 2*rounds <= windows {
-			windows, meeting = rounds, c.Round
-			slices = p.slices(l, 2*rounds) // each region advances, and then settles
-		}
-	}
 	handlers += each(slices, c.Slice)
 	t.Handlers = handlers / workers
 	t.Ghosts = each(publications*d.Ghosts, c.Ghost) / workers
@@ -115,7 +103,7 @@ func (p *Period) time(l Layout, c choice.Costs, speculative bool) (t Time) {
 			share = min(share, p.shareOfTurns(workers))
 		}
 		t.Imbalance = fp.Unfused((min(share+uneven, 1) - 1/workers) * handlers)
-		t.Waiting = each(windows, meeting)
+		t.Waiting = each(windows, c.Meeting)
 	}
 	// One worker of a node has the lock at a time, while the others run time slices.
 	lock := each(slices, c.Lock) / float64(l.Nodes)
@@ -130,9 +118,6 @@ func (p *Period) time(l Layout, c choice.Costs, speculative bool) (t Time) {
 	var shared, decoding float64
 	if l.Nodes > 1 {
 		t.Waiting = each(windows, d.exchange(l, events/windows, c))
-		if speculative {
-			t.Waiting = each(windows, c.SpeculativeExchange(l.Nodes))
-		}
 		t.Messages = each(fp.Unfused(events*d.RemoteEvents)+fp.Unfused(publications*d.RemoteGhosts), c.Item) / workers
 		t.Messages += each((p.Changes.sent(l.Nodes, d.Dims)+p.Patches.sent(l.Nodes, d.Dims))/itemBytes, c.Item) / workers
 		t.Cuts += each(cuts, cutMessages*c.OneWay()+time.Duration(cutMessages*l.Nodes)*c.Report)
@@ -221,6 +206,14 @@ func (p *Period) shareOfTurns(workers float64) float64 {
 		turns = float64(p.Holders)
 	}
 	return math.Ceil(turns/workers) / turns
+}
+
+// windows returns how often conservative regions wait for each other.
+func (p *Period) windows(d Division) float64 {
+	if d.Lookahead > 0 && p.To > p.From {
+		return min(p.Windows, p.seconds()/d.Lookahead.Seconds())
+	}
+	return p.Windows
 }
 
 // slices returns the number of time slices: one for each region and window, if there is an event.

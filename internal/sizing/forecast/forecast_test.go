@@ -84,7 +84,7 @@ func TestEachCostGoesIntoItsTerm(t *testing.T) {
 		{choice.Costs{Row: us / 2}, Time{Recording: 1}},
 		{choice.Costs{Crowding: 0.2}, Time{Handlers: 2.5}},
 	} {
-		got := p.time(l, c.costs, false)
+		got := p.time(l, c.costs)
 		c.want.Handlers += 12.5
 		c.want.Imbalance = got.Imbalance
 		for i, term := range got.Terms() {
@@ -95,7 +95,7 @@ func TestEachCostGoesIntoItsTerm(t *testing.T) {
 		}
 	}
 	p.Recording = 160 * time.Second
-	if got := p.time(l, choice.Costs{}, false).Total(); !near(got, 160, 1e-9) {
+	if got := p.time(l, choice.Costs{}).Total(); !near(got, 160, 1e-9) {
 		t.Errorf("%v s, although the recorder takes 160", got)
 	}
 }
@@ -106,7 +106,7 @@ func TestWorkThatCannotBeDividedGainsNothing(t *testing.T) {
 	lopsided.Probes = 1e6
 	lopsided.Divisions = map[Layout]Division{l: {Busiest: 1}}
 	for _, p := range []Period{sparse, lopsided} {
-		if got := p.time(l, choice.Costs{}, false).Total(); !near(got, 1, 0.01) {
+		if got := p.time(l, choice.Costs{}).Total(); !near(got, 1, 0.01) {
 			t.Errorf("%v s for 1 s of %+v", got, p)
 		}
 	}
@@ -117,7 +117,7 @@ func TestTwoOfFewProbesOnOneOfManyWorkersAreChance(t *testing.T) {
 	p := period(0, 1, 1e7)
 	p.Probes = 30
 	p.Divisions = map[Layout]Division{l: {Busiest: 2.0 / 30}}
-	if got := p.time(l, choice.Costs{}, false); got.Imbalance > got.Handlers/10 {
+	if got := p.time(l, choice.Costs{}); got.Imbalance > got.Handlers/10 {
 		t.Errorf("%+v, want hardly any imbalance", got)
 	}
 }
@@ -128,7 +128,7 @@ func TestWorkersShareTheValuesThatTheySum(t *testing.T) {
 	p.Observations = 1e6
 	p.Summed = 1e6
 	for _, l := range []Layout{{Nodes: 1, Workers: 16, Regions: 32}, {Nodes: 4, Workers: 4, Regions: 32}} {
-		if got := p.time(l, choice.Costs{}, false); !near(got.Total(), 2.0/16, 0.02) {
+		if got := p.time(l, choice.Costs{}); !near(got.Total(), 2.0/16, 0.02) {
 			t.Errorf("%+v: %+v, want a sixteenth of 2 s", l, got)
 		}
 	}
@@ -136,9 +136,9 @@ func TestWorkersShareTheValuesThatTheySum(t *testing.T) {
 
 func TestALongerLookaheadBetweenRegionsSavesExchanges(t *testing.T) {
 	l, p := Layout{Nodes: 2, Workers: 1, Regions: 4}, period(0, 100, 1000)
-	usual := p.time(l, choice.Usual(0), false).Waiting
+	usual := p.time(l, choice.Usual(0)).Waiting
 	p.Divisions = map[Layout]Division{l: {Lookahead: 10 * sim.Second}}
-	if got := p.time(l, choice.Usual(0), false).Waiting; !near(got, usual/10, 1e-9) {
+	if got := p.time(l, choice.Usual(0)).Waiting; !near(got, usual/10, 1e-9) {
 		t.Errorf("waiting %v s, want a tenth of %v", got, usual)
 	}
 }
@@ -188,18 +188,21 @@ func TestTheSmallestLayoutNearTheBestIsRecommended(t *testing.T) {
 	}
 }
 
-func TestARoundLastsUntilTheFirstCrossingArrives(t *testing.T) {
-	l := Layout{Nodes: 1, Workers: 2, Regions: 2}
-	for delay, want := range map[sim.Duration]float64{0: 10, sim.Millisecond: 110} {
-		d := Division{Lookahead: 1}
-		for range 100 {
-			d.RoundEnds = append(d.RoundEnds, delay)
-		}
-		s := Sample{End: second(1), Periods: []Period{{To: second(1), Events: 1e5, Windows: 1e5, Probes: 1000, Divisions: map[Layout]Division{l: d}}}}
-		per := s.EventsPerRound(l)
-		waiting := s.SpeculativeTime(l, choice.Usual(0)).Waiting
-		if !near(per, want, 0.01) || !near(waiting, 1e5/want*10e-6, 0.01) {
-			t.Errorf("every tenth event crosses after %v: %v events per round, %v s of waiting", delay, per, waiting)
+func TestSpeculationTakesWhatItsTrialTookForEachEvent(t *testing.T) {
+	p := period(0, 10_000, 1000)
+	s := Sample{End: 2 * p.To, Periods: []Period{p}}
+	// The trial has a twentieth of the run.
+	trial := &Trial{Layout: Layout{Nodes: 1, Workers: 8, Regions: 8}, Length: 1000 * sim.Second, Events: p.Events / 10, Rounds: 500}
+	trial.Work.Times[parallel.Events] = 8 * time.Second
+	trial.Computed.Times[parallel.Events] = 3 * time.Second
+	trial.Computed.Times[parallel.Scheduler] = time.Second / 2
+	trial.Computed.Times[parallel.Cuts] = time.Second / 4
+	trial.Computed.Times[parallel.Setup] = time.Hour
+	got, ok := s.SpeculativeTime(trial, choice.Costs{Round: 200 * time.Microsecond})
+	want := Time{Handlers: 20, Imbalance: 40, Lock: 10, Cuts: 5, Waiting: 2}
+	for i, term := range want.Terms() {
+		if !ok || math.Abs(*got.Terms()[i].Seconds-*term.Seconds) > 1e-6 {
+			t.Fatalf("got %+v, want %+v", got, want)
 		}
 	}
 }

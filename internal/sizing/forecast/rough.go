@@ -17,7 +17,7 @@ func rough(w choice.Work, d Division, nodes, workers int, c choice.Costs) Time {
 	l := Layout{Nodes: nodes, Workers: workers, Regions: choice.RegionsPerWorker * nodes * workers}
 	p := Period{Handlers: w.Busy, Events: w.Events, Windows: float64(max(w.Windows, 1))}
 	p.Divisions = map[Layout]Division{l: d}
-	return p.time(l, c, false)
+	return p.time(l, c)
 }
 
 // Finished describes a run on nodes.

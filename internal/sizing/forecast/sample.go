@@ -3,6 +3,7 @@
 package forecast
 
 import (
+	"slices"
 	"time"
 
 	"github.com/simnode/simnode/internal/sizing/choice"
@@ -42,6 +43,9 @@ type Sample struct {
 // has no length.
 type Period struct {
 	From, To sim.Time
+	// IsBurst is set if most events are in a few instants whose like has not been seen again, as when
+	// a fleet starts. Such a period does not stand for the time after the sample.
+	IsBurst bool
 	// Handlers and Recording are the processor times of the events and of their statistics.
 	Handlers, Recording time.Duration
 
@@ -60,8 +64,6 @@ type Period struct {
 	Population
 	// Probes is the number of events from which the divisions were computed.
 	Probes int
-	// StateBytes is the mean size of the state of their receivers, without slices.
-	StateBytes float64
 	// Divisions says how the work divides in each layout.
 	Divisions map[Layout]Division
 }
@@ -101,9 +103,6 @@ type Division struct {
 	CutEvery sim.Duration
 	// Locating is the time to find the regions that need an entity, which depends on the space.
 	Locating time.Duration
-	// RoundEnds says how long after its event each probe would end a round of speculating regions,
-	// in rising order. It omits the probes that would not.
-	RoundEnds []sim.Duration
 }
 
 // Reached returns the end of the last period.
@@ -130,10 +129,40 @@ func (s evenSample) recent() int {
 	}
 	since := reached - length
 	i := len(s.Periods) - 1
-	for i > 0 && s.Periods[i-1].To > since {
+	for i > 0 && (s.Periods[i-1].To > since || hasOnlyBursts(s.Periods[i:])) {
 		i--
 	}
 	return i
+}
+
+func isOrdinary(p Period) bool { return p.To > 0 && !p.IsBurst }
+
+// hasOnlyBursts reports whether some periods have too few events beside their bursts to stand for
+// the time after the sample.
+func hasOnlyBursts(periods []Period) bool {
+	const enough = 512
+	var ordinary, inBursts uint64
+	for _, p := range periods {
+		if isOrdinary(p) {
+			ordinary += p.Events
+		} else if p.To > 0 {
+			inBursts += p.Events
+		}
+	}
+	return ordinary < min(inBursts, enough)
+}
+
+// HasOnlyBursts reports whether the sample says too little about the time after it.
+func (s *Sample) HasOnlyBursts() bool { return hasOnlyBursts(s.Periods) }
+
+// EndsInBurst reports whether little has been sampled since the last burst.
+func (s *Sample) EndsInBurst() bool {
+	for i, p := range slices.Backward(s.Periods) {
+		if p.IsBurst {
+			return hasOnlyBursts(s.Periods[i:]) || s.HasOnlyBursts()
+		}
+	}
+	return false
 }
 
 // weights returns how many times each period counts in the whole run. A gap is like the periods on
@@ -141,12 +170,14 @@ func (s evenSample) recent() int {
 func (s evenSample) weights() []float64 {
 	recent, length := s.recent(), 0.0
 	for _, p := range s.Periods[recent:] {
-		length += p.seconds()
+		if isOrdinary(p) {
+			length += p.seconds()
+		}
 	}
 	weights := make([]float64, len(s.Periods))
 	for i, p := range s.Periods {
 		weights[i] = 1
-		if i >= recent && length > 0 && p.To > 0 {
+		if i >= recent && length > 0 && isOrdinary(p) {
 			weights[i] += s.End.Sub(s.reached()).Seconds() / length
 		}
 		if p.To == p.From {
@@ -192,6 +223,7 @@ func (s *Sample) Work() (w choice.Work) {
 // third is shorter than a step.
 func (s *Sample) Growth() float64 {
 	e := s.even()
+	e.Periods = slices.DeleteFunc(e.Periods, func(p Period) bool { return p.IsBurst && p.To > 0 })
 	n := len(e.Periods)
 	rate := func(periods []Period) float64 {
 		var took time.Duration

@@ -17,6 +17,8 @@ type Trial struct {
 	Length sim.Duration
 	Events uint64
 	Cuts   int
+	// Rounds counts the windows of speculation.
+	Rounds uint64
 	// Work holds the times on one core.
 	Work parallel.Estimate
 	// Computed holds the times on the layout's workers.
@@ -37,12 +39,12 @@ func (s *Sample) Measured(c choice.Costs, t *Trial) choice.Costs {
 	slices := p.slices(l, p.windows(d))
 	c.Lock = per(t.work(parallel.Scheduler), slices)
 
-	usual := p.time(l, c, false)
+	usual := p.time(l, c)
 	excess := t.work(parallel.Events) - fp.Unfused((usual.Handlers+usual.Ghosts)*float64(l.parallel()))
 	c.Slice = min(per(excess, slices), longestSlice)
 	c.Crowding += max(excess-each(slices, c.Slice), 0) / p.Handlers.Seconds()
 
-	even := p.time(l, c, false)
+	even := p.time(l, c)
 	c.Straggling = max(t.computed(parallel.Events)-even.inSlices(), 0) / even.Handlers
 
 	if t.Cuts > 0 {
@@ -58,6 +60,27 @@ func (s *Sample) Measured(c choice.Costs, t *Trial) choice.Costs {
 		c.ParallelRecording = parallelShare(work, longest, l.Workers)
 	}
 	return c
+}
+
+// SpeculativeTime returns the time of the whole run, if speculation gains as much throughout as in
+// a trial. Handlers includes what is undone. It returns false if the trial says nothing.
+func (s *Sample) SpeculativeTime(t *Trial, c choice.Costs) (Time, bool) {
+	one, p := Layout{Nodes: 1, Workers: 1, Regions: 1}, s.periodLike(t)
+	if p.Handlers <= 0 || t.Rounds == 0 {
+		return Time{}, false
+	}
+	workers := float64(t.Layout.Workers)
+	even := fp.Unfused(t.work(parallel.Events) / workers)
+	all := Time{
+		Handlers: even, Imbalance: max(t.computed(parallel.Events)-even, 0),
+		Waiting: each(float64(t.Rounds), c.Round), Lock: t.computed(parallel.Scheduler), Cuts: t.computed(parallel.Cuts),
+		Recording: t.computed(parallel.Merging, parallel.Recording) + each(float64(p.Rows)/workers, c.Row),
+	}
+	trials := s.Time(one, c).Total() / p.time(one, c).Total()
+	for _, term := range all.Terms() {
+		*term.Seconds *= trials
+	}
+	return all, true
 }
 
 // periodLike returns what one region would have measured in place of a trial. It scales the last
@@ -84,6 +107,7 @@ func (s *Sample) periodLike(t *Trial) Period {
 	p.Recording = time.Duration(scale * float64(p.Recording))
 	p.Publications = uint64(scale * float64(p.Publications))
 	p.Observations = uint64(scale * float64(p.Observations))
+	p.Rows = uint64(scale * float64(p.Rows))
 	p.Summed = uint64(scale * float64(p.Summed))
 	return p
 }
