@@ -175,8 +175,9 @@ func TestExtractUntilReadsNoLaterDay(t *testing.T) {
 	q := New(1)
 	q.Push(&sim.Message{Time: first})
 	q.Pop(sim.Never)
-	for day := range sim.Time(2 * ringDays) {
-		q.Push(&sim.Message{Time: first + 1 + day, Seq: uint64(day)})
+	const each = 2 * leastPerDay // so that the days keep their width
+	for i := range sim.Time(2 * ringDays * each) {
+		q.Push(&sim.Message{Time: first + 1 + i/each, Seq: uint64(i)})
 	}
 	for _, days := range []int{0, 1, 4, 5, 6, 64, 1000} {
 		shown := 0
@@ -184,8 +185,8 @@ func TestExtractUntilReadsNoLaterDay(t *testing.T) {
 			shown++
 			return false
 		})
-		if shown != days {
-			t.Errorf("%d events were shown in %d days with one each", shown, days)
+		if shown != days*each {
+			t.Errorf("%d events were shown in %d days with %d each", shown, days, each)
 		}
 	}
 }

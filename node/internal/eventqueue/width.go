@@ -149,13 +149,38 @@ func (q *Queue) widen() bool {
 	return true
 }
 
+// Each day with events takes a whole chunk. So beyond sparseDays of them, which a short list cannot
+// fill, the queue must hold leastPerDay events for each.
+const sparseDays, leastPerDay = shortUpTo + chunkEvents, chunkEvents / 4
+
+// condense lengthens the days, even beyond widest, if their chunks are mostly empty. It reports
+// whether it did. Otherwise each of many regions could take 8 MiB for a few thousand events.
+func (q *Queue) condense() bool {
+	if q.n >= leastPerDay*ringDays || q.frozen || q.Width() == widestDay {
+		return false
+	}
+	filled := 0
+	for _, set := range q.filled {
+		filled += bits.OnesCount64(set)
+	}
+	if filled < sparseDays || q.n >= leastPerDay*filled {
+		return false
+	}
+	q.setWidth(min(2*q.Width(), widestDay))
+	return true
+}
+
 // setWidth changes the width of a day. The open and the late events stay where they are and run
-// first, so the new ring starts with the day that contains the first time after the open day.
+// first, so the new ring starts with the day that contains the first time after the open day. If
+// any of them are left, that day stays open, or a new event in the ring could precede them.
 func (q *Queue) setWidth(width sim.Duration) {
 	end := q.openEnd()
 	all := q.takeBuckets(sim.Never, nil)
 	q.days = daysOf(width)
 	q.day = q.days.of(end) - 1
+	if q.next < len(q.refs) || len(q.late) > 0 {
+		q.day = q.days.of(end - 1)
+	}
 	q.limit = windowEnd(q.day)
 	for i := range all {
 		q.pour(&all[i], q.pushBack)

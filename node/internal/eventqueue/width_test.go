@@ -75,3 +75,64 @@ func TestDaysFollowTheEvents(t *testing.T) {
 		t.Errorf("a day of %v holds %.0f events, want 200 to 1200", q.Width(), per)
 	}
 }
+
+// TestSparseEventsShareChunksAndKeepTheirOrder has handlers that schedule bursts over thousands of
+// days, so that the days widen while one of them is open.
+func TestSparseEventsShareChunksAndKeepTheirOrder(t *testing.T) {
+	for seed := range uint64(60) {
+		r := sim.NewRand(seed, 0)
+		width := sim.Duration(1 + r.IntN(1000))
+		q, want := New(width), new(plainHeap)
+		seq, most := uint64(0), 0
+		push := func(now sim.Time, days int64) {
+			seq++
+			m := sim.Message{Time: now.Add(sim.Duration(r.IntN(days * int64(width)))), Seq: seq}
+			if seq%2 == 0 {
+				q.Push(&m)
+			} else {
+				q.Put(m.Time, 0, seq, 0, sim.Body{})
+			}
+			want.push(m)
+			most = max(most, q.Len())
+		}
+		for range 40 {
+			push(0, 1+r.IntN(20))
+		}
+		for bursts := 4; q.Len() > 0; {
+			m := *q.Pop(sim.Never)
+			if first := want.pop(); m.Time != first.Time || m.Seq != first.Seq {
+				t.Fatalf("seed %d: got event %d at %d, want %d at %d", seed, m.Seq, m.Time, first.Seq, first.Time)
+			}
+			if bursts > 0 && r.Bernoulli(0.2) {
+				bursts--
+				for range 600 {
+					push(m.Time, 4000)
+				}
+				for range 20 {
+					push(m.Time, 1+r.IntN(4))
+				}
+			}
+		}
+		if chunks := len(q.pool) + len(q.open.chunks); chunks > sparseDays+most/4 {
+			t.Errorf("seed %d: %d chunks for at most %d events", seed, chunks, most)
+		}
+	}
+}
+
+func TestAnEventThatWidensTheOpenDayIsLate(t *testing.T) {
+	q := New(1)
+	q.Push(&sim.Message{Seq: 1})
+	q.Push(&sim.Message{Seq: 2})
+	q.Pop(sim.Never)
+	for day := range sim.Time(sparseDays) {
+		q.Push(&sim.Message{Time: 100 + day})
+	}
+	if q.Put(1, 0, 3, 0, sim.Body{}); q.Width() != 2 || len(q.late) != 1 {
+		t.Fatalf("days of %v, and %d late events", q.Width(), len(q.late))
+	}
+	for _, want := range []uint64{2, 3} {
+		if got := q.Pop(sim.Never).Seq; got != want {
+			t.Errorf("got event %d, want %d", got, want)
+		}
+	}
+}

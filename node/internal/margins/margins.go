@@ -74,6 +74,7 @@ func New(
 ) Margins {
 	m := ofWidth(p, first.Len(), meanWidth(first), hop)
 	if slices.ContainsFunc(m.reach, func(metres float64) bool { return metres > m.UsualSight }) {
+		m.standing = make([]Watcher, 0, m.countStanding())
 		for i, kind := range p.EntityKind {
 			if m.reach[kind] > m.UsualSight {
 				m.enter(Watcher{p.EntityPos[i], kind, uint8(sheetOf(sim.EntityID(i+1), kind))})

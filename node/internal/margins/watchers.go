@@ -104,6 +104,16 @@ func (m *Margins) commonReach(counts []int) float64 {
 	return math.Inf(1)
 }
 
+// countStanding returns how many of the scenario's entities are watchers that are not followed.
+func (m *Margins) countStanding() (n int) {
+	for kind, count := range countKinds(m.prog) {
+		if m.reach[kind] > m.UsualSight && !m.Follows(uint16(kind)) {
+			n += count
+		}
+	}
+	return n
+}
+
 // enter adds a watcher of the scenario.
 func (m *Margins) enter(x Watcher) {
 	if m.Follows(x.Kind) {
