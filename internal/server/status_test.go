@@ -19,7 +19,7 @@ func TestEveryNodeReportsTheLoad(t *testing.T) {
 	if _, err := c.Submit(t.Context(), api.Submission{Bundle: packed(t, crowd), Spec: control.Spec{Values: setting.Values{Balance: "often"}}}); !errors.As(err, &refused) || refused.Kind != api.Invalid {
 		t.Errorf("a bad policy: %v", err)
 	}
-	job := submit(t, c, crowd, control.Spec{Regions: 4, Nodes: 2, Values: setting.Values{End: "100 d", Balance: "every=cut"}, Set: []string{"params.people=500"}})
+	job := submit(t, c, crowd, control.Spec{Regions: 4, Nodes: 2, Values: setting.Values{End: "100 d", Balance: "every=cut", Sync: "conservative"}, Set: []string{"params.people=500"}})
 	await := func(n *Node, ready func(*api.Load) bool) {
 		t.Helper()
 		c := client(t, n)
