@@ -43,7 +43,7 @@ func (r Run) fewRegions(l *Limit) *FewRegions {
 func (r Run) whySpeculationIsNoHelp() string {
 	switch {
 	case r.Outcome.Speculation.Rounds > 0:
-		return ", and speculation did not gain from more"
+		return ", and speculation did not help"
 	case r.IsConservative && choice.MaySpeculate(r.Scenario.Program):
 		return ", and --sync conservative forbids speculation"
 	}

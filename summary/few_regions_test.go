@@ -22,7 +22,7 @@ func TestHandlersAreBlamedOnlyIfMoreWorkersCouldHelp(t *testing.T) {
 		{sim.Second, 16, 16, node.Outcome{Choice: &node.Choice{PerLookahead: 9000}}, "handlers", ""},
 		{sim.Second, 2, 16, node.Outcome{Choice: &node.Choice{PerLookahead: 600}}, "its 2 regions", "1s holds only 600 events;"},
 		{sim.Second, 1, 16, node.Outcome{Choice: &node.Choice{PerLookahead: 2}, Speculation: lbts.Speculation{Rounds: 5}},
-			"its one region", "speculation did not gain"},
+			"its one region", "speculation did not help"},
 		{sim.Second, 1, 16, node.Outcome{Choice: &node.Choice{PerLookahead: 9000, Processors: 1}}, "its one region", "other programs"},
 		{sim.Second, 1, 16, node.Outcome{Choice: &node.Choice{}}, "its one region", "too short or too small"},
 	} {

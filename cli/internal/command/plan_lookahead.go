@@ -78,10 +78,7 @@ func (e *Env) fastestLookahead(ctx context.Context, f planFlags, p *planJSON) (b
 		if err != nil || other.run.sample == nil || other.isFull {
 			break
 		}
-		// The samples reach different times, so only the stretch that both have run is comparable.
-		a, b := p.run.sample, other.run.sample
-		common := min(a.Unbroken(), b.Unbroken())
-		alone := now * b.WorkUntil(common) / a.WorkUntil(common)
+		alone := now * p.run.sample.Overhead(other.run.sample)
 		wall := alone * other.Layouts[len(other.Layouts)-1].Wall / other.Layouts[0].Wall
 		if wall > 0 && (best == nil || wall < best.Wall) {
 			best = &lookaheadJSON{Lookahead: d.Seconds(), Workers: workers, Wall: wall, lookahead: d}

@@ -161,7 +161,8 @@ func (r *sampledRun) assumptions() (list []string) {
 			add("But the load was still falling, to %.0f %%: the run may be shorter. Use a longer --sample.", 100*growth)
 		}
 	}
-	if late := slices.IndexFunc(s.Periods, func(p forecast.Period) bool { return p.IsBurst && p.From > 0 }); late >= 0 && s.Done() < 0.9 {
+	isLateBurst := func(p forecast.Period) bool { return p.IsBurst && p.From > s.Reached()/100 }
+	if late := slices.IndexFunc(s.Periods, isLateBurst); late >= 0 && s.Done() < 0.9 {
 		add("The burst of events before %v does not recur.", s.Periods[late].To)
 	}
 	// A population that keeps doubling may need most of its memory in the last few steps.

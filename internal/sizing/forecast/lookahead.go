@@ -50,17 +50,29 @@ func (s *Sample) Unbroken() (t sim.Time) {
 	return t
 }
 
-// WorkUntil returns the seconds of processor time up to a time that is not after Unbroken.
-func (s *Sample) WorkUntil(t sim.Time) (seconds float64) {
-	for _, p := range s.Periods {
-		switch {
-		case p.To <= t:
-			seconds += (p.Handlers + p.Recording).Seconds()
-		case p.From < t:
-			seconds += each(t.Sub(p.From).Seconds()/p.seconds(), p.Handlers+p.Recording)
-		}
+// Overhead returns the factor by which one region takes longer in other, which has a lookahead, than
+// in s. The samples reach different times, so it compares the stretch that both have run. A
+// lookahead adds events, but no dearer ones: a factor beyond that is due to a busy machine.
+func (s *Sample) Overhead(other *Sample) float64 {
+	common := min(s.Unbroken(), other.Unbroken())
+	seconds, events := s.workUntil(common)
+	otherSeconds, otherEvents := other.workUntil(common)
+	if seconds == 0 || events == 0 {
+		return 1
 	}
-	return seconds
+	return max(min(otherSeconds/seconds, otherEvents/events), 1)
+}
+
+func (s *Sample) workUntil(t sim.Time) (seconds, events float64) {
+	for _, p := range s.Periods {
+		share := 1.0
+		if p.To > t {
+			share = max(t.Sub(p.From).Seconds(), 0) / max(p.seconds(), sim.Duration(1).Seconds())
+		}
+		seconds += each(share, p.Handlers+p.Recording)
+		events += fp.Unfused(share * float64(p.Events))
+	}
+	return seconds, events
 }
 
 // Shift says how far a change of the model moves an answer, in the unit of the answer.

@@ -4,6 +4,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"testing"
+	"time"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -42,6 +43,17 @@ func TestOnlyLookaheadsThatHoldWorkAreHopeful(t *testing.T) {
 		s := Sample{End: second(86400), Periods: []Period{period(0, 1000, rate)}}
 		if got := append(s.HopefulLookaheads(16), 0)[0]; got != want {
 			t.Errorf("%d events a second: the first is %v, want %v", rate, got, want)
+		}
+	}
+}
+
+func TestOverheadComparesTheSameStretch(t *testing.T) {
+	without := Sample{Periods: []Period{period(0, 100, 1000), period(100, 200, 9000)}}
+	with := Sample{Periods: []Period{period(0, 50, 1500)}}
+	for factor, want := range map[float64]float64{1: 1.5, 0.8: 1.2, 3: 1.5, 0.1: 1} {
+		with.Periods[0].Handlers = time.Duration(factor * float64(75*time.Millisecond))
+		if got := without.Overhead(&with); !near(got, want, 1e-6) {
+			t.Errorf("on a machine that takes %v times as long: got %v, want %v", factor, got, want)
 		}
 	}
 }
