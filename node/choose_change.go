@@ -13,8 +13,9 @@ import (
 // restores an image of that moment. The model is not set up again, and no event is repeated. The
 // states are not in the image, but are handed over.
 
-// collectFrom is the cost of a change from which the old regions are collected first.
-const collectFrom = 100_000
+// collectFrom is the cost of a change from which the old regions are collected first. A region's
+// own buffers count as much as regionCost entities.
+const collectFrom, regionCost = 100_000, 4000
 
 // changeRegions returns a localRun that continues c, which has ended at c.changeAt, in the number
 // of regions that its chooser wants. It updates o to match. After an error, c is unusable.
@@ -131,7 +132,7 @@ func (c *localRun) eachChunk(t sim.Time, take func(region int, chunk ImageChunk)
 
 // free drops the regions, so that a large model does not take its memory twice.
 func (c *localRun) free() {
-	cost := c.w.changeCost()
+	cost := c.w.changeCost() + regionCost*uint64(c.w.regions)
 	c.w.rs = nil
 	c.w.dir = nil
 	c.w.handover = nil

@@ -55,9 +55,9 @@ func DefineGroup(b *Builder, name string, kinds KindSet) *Group {
 		}
 	}
 	g := &Group{groups: p.groups, name: name, index: len(p.groups.list), kinds: kinds}
-	g.list = append(g.list, g)
+	g.list, g.possible = append(g.list, g), g.possible|kinds
 	b.later = append(b.later, func() {
-		if g.possible |= kinds; !g.isClosed {
+		if !g.isClosed {
 			g.possible = AnyKind
 		}
 		for i, kind := range p.EntityKind {
