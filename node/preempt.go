@@ -21,14 +21,18 @@ func (c *scheduler) start(group *sync.WaitGroup) {
 
 // preemptWhileBusy preempts time slices until the run is over. It sleeps while the run is idle.
 func (c *scheduler) preemptWhileBusy() {
-	tick := time.NewTicker(preemptAfter)
+	every := preemptAfter
+	if ledger := c.w.team.Ledger; ledger != nil { // one worker does the work of all
+		every *= time.Duration(min(ledger.Cores(), c.w.regions))
+	}
+	tick := time.NewTicker(every)
 	defer tick.Stop()
 	for {
 		select {
 		case <-c.finished:
 			return
 		case <-c.slices.resumed:
-			tick.Reset(preemptAfter)
+			tick.Reset(every)
 		case <-tick.C:
 			c.preempt()
 			if c.letPreemptionRest() {
@@ -62,10 +66,10 @@ func (c *scheduler) preemptUntil(done <-chan struct{}) {
 	}
 }
 
-// preempt ends every time slice as soon as its current handler returns.
+// preempt ends every time slice as soon as its current handler returns. A speculative window may
+// finish, unless it is preempted twice.
 func (c *scheduler) preempt() {
-	// With a ledger, a window lasts as long as the work of all its regions together.
-	if c.rounds.preempted.Swap(true) && c.w.team.Ledger == nil {
+	if c.rounds.preempted.Swap(true) {
 		c.rounds.overdue.Store(true)
 	}
 	for _, r := range c.own {

@@ -79,7 +79,8 @@ func (c *scheduler) isQuiet() bool { return !c.pacing.hold && !c.isOccupied() }
 // before which all is committed. It is called with mu held, and releases mu meanwhile. With mu held
 // again, it calls report, which must finish the time slices of the regions.
 func (c *scheduler) leadRounds(worker int, floor, end sim.Time, passed func(sim.Time), report func()) {
-	x, ledger, speculates := &c.rounds, c.w.team.Ledger, c.speculative
+	x, ledger := &c.rounds, c.w.team.Ledger
+	speculates := c.speculative
 	c.beginRounds()
 	stage := ledger.Enter(parallel.Events)
 	c.mu.Unlock()

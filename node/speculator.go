@@ -21,8 +21,8 @@ type speculator struct {
 	// onlySafeAt is the time of the last event that has failed or taken long. No later window runs it.
 	onlySafeAt sim.Time
 
-	// end is the time at which the window ends, unless its edge is lowered.
-	end sim.Time
+	// floor is the time at which the window begins, and end where it ends unless its edge is lowered.
+	floor, end sim.Time
 	// pass counts the passes of all windows.
 	pass uint32
 	// mostAttempts limits the length of attempts, and firstOfPass is its length at the start of the pass.
@@ -69,7 +69,8 @@ func newSpeculator(p *roundRegion) *speculator {
 // open starts a window. No region has an event before floor, and all that was sent has arrived.
 func (s *speculator) open(floor, end sim.Time, mostAttempts int) {
 	r := s.region
-	s.end, s.mostAttempts = end, mostAttempts
+	s.floor, s.end = floor, end
+	s.mostAttempts = mostAttempts
 	s.rounds.lowerEdge(s.firstObstacle(floor))
 	s.agenda.begin()
 	s.beginLog(floor)
@@ -105,7 +106,8 @@ func (s *speculator) runPass() {
 	if s.firstOfPass = len(s.attempts); s.firstOfPass > 0 {
 		r.ctx.ForgetUndone()
 	}
-	if s.takeNotices(); s.hasWaiting() {
+	s.takeNotices()
+	if s.hasWaiting() {
 		s.runWaiting()
 	}
 }
@@ -169,16 +171,18 @@ func (s *speculator) handle(i int32, ev *windowEvent) {
 		ev.status = lost
 		return
 	}
-	previous := s.lastAttempt[slot]
+	e, previous := r.ents.at(slot), int32(noAttempt)
+	if e.last >= s.floor || s.hasSkipped { // saves a cache miss
+		previous = s.lastAttempt[slot]
+	}
 	if previous != noAttempt && s.isTooLate(m.Time, previous) {
 		s.rollBack(slot, m.Time)
 		s.wake(i) // an event that was undone may precede it
 		return
 	}
-	e := r.ents.at(slot)
-	record := s.beginAttempt(i, slot, e)
+	record := s.beginAttempt(i, previous, slot, e)
 	if e.flags&flagRemoving != 0 || (r.queue.HasCancelled() && r.queue.IsCancelled(m)) {
-		ev.status = skipped
+		ev.status, s.hasSkipped = skipped, true
 		return
 	}
 	k := &r.kinds[e.kind]
@@ -189,7 +193,7 @@ func (s *speculator) handle(i int32, ev *windowEvent) {
 	r.slot, r.observed = slot, 0
 	r.now, r.self = m.Time, e
 	if how.layout != nil && !s.saveLarge(how, state) {
-		ev.status = skipped
+		ev.status, s.hasSkipped = skipped, true
 		s.postpone()
 		return
 	}

@@ -58,7 +58,8 @@ func (a *agenda) precedes(i, j int32) bool { return a.events[i].msg.Before(&a.ev
 
 // nextWaiting returns the first event in event order, or -1.
 func (s *speculator) nextWaiting() int32 {
-	if r := s.region; s.queued < 0 && !s.tookQueue {
+	if s.queued < 0 && !s.tookQueue {
+		r := s.region
 		if r.pipeline.on {
 			r.stepPipeline()
 		}

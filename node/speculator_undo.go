@@ -16,7 +16,9 @@ type windowLog struct {
 	attempts []attempt
 	// lastAttempt holds, by slot, the entity's last attempt that has not been undone, or noAttempt.
 	lastAttempt []int32
-	states      undo.Log
+	// hasSkipped is set if an entity may have an attempt although its header is unchanged.
+	hasSkipped bool
+	states     undo.Log
 	// later holds the events after the window, with their receivers' regions. One that was undone has
 	// the time Never.
 	later         []sim.Message
@@ -90,12 +92,12 @@ func (s *speculator) lengths() logLengths {
 }
 
 // beginAttempt logs that the entity in a slot has the turn of an event. The caller must save the state.
-func (s *speculator) beginAttempt(event int32, slot uint32, e *entity) *attempt {
+func (s *speculator) beginAttempt(event, previous int32, slot uint32, e *entity) *attempt {
 	n := len(s.attempts)
 	s.attempts = slices.Grow(s.attempts, 1)[:n+1]
 	x := &s.attempts[n]
 	x.header = *e
-	x.event, x.previous = event, s.lastAttempt[slot]
+	x.event, x.previous = event, previous
 	x.from = s.lengths()
 	s.lastAttempt[slot] = int32(n)
 	return x
@@ -210,7 +212,7 @@ func (s *speculator) commit(edge sim.Time) tally {
 	s.states.Clear()
 	s.attempts, s.later = s.attempts[:0], s.later[:0]
 	s.effects, s.cancellations = s.effects[:0], s.cancellations[:0]
-	s.undone = 0
+	s.undone, s.hasSkipped = 0, false
 	return t
 }
 

@@ -40,7 +40,8 @@ func NewClock() *Clock {
 	return c
 }
 
-// Own reads the clock after work that the calling goroutine has done itself.
+// Own reads the clock after work that the calling goroutine has done itself. It must be locked to
+// its thread, or the clock misses what it has done on another meanwhile.
 func (c *Clock) Own() time.Duration { return c.lap(true) }
 
 // Shared reads the clock after work in which other goroutines may have had a part. Unlike Own, it

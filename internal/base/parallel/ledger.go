@@ -147,6 +147,8 @@ func (l *Ledger) bookSerial() {
 }
 
 func (l *Ledger) timeEach(n int, task func(i int)) {
+	runtime.LockOSThread() // for the clock
+	defer runtime.UnlockOSThread()
 	l.bookSerial()
 	tasks := make([]time.Duration, n)
 	for i := range tasks {

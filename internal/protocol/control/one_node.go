@@ -68,6 +68,9 @@ func (r *run) choosesNodes() bool {
 	return mayMove && isFree && (j.Team.IsSparse || len(r.members) > 1) && r.members[0].status.Speculated.Promising
 }
 
+// earlyShare is the part of a stint after which a job may already prove far too sparse.
+const earlyShare = 10
+
 // assessNodes runs on each tick. After each stint, it logs whether the job is sparse, if that has
 // changed. A stint outlasts several handovers, so that these take a small share of the time.
 func (c *conductor) assessNodes() {
@@ -76,24 +79,37 @@ func (c *conductor) assessNodes() {
 		s.isBegun = false
 		return
 	}
-	if r.step != stepRunning || (s.isBegun && c.clock.now-s.at < c.cfg.Stint+r.job.growthPause()) {
+	took := c.clock.now - s.at - r.job.growthPause()
+	if r.step != stepRunning || (s.isBegun && took < c.cfg.Stint/earlyShare) {
 		return
 	}
 	floor := min(r.solver.Floor(), r.shape.End)
-	if s.isBegun && floor > s.floor {
-		c.judgeStint(floor)
+	if s.isBegun {
+		measured := c.measureStint(floor)
+		if isUrgent := !r.job.Team.IsSparse && measured.IsFarTooSparse(); took < c.cfg.Stint && !isUrgent {
+			return
+		}
+		c.judgeStint(measured, floor)
 	}
 	s.isBegun, s.at = true, c.clock.now
 	s.floor, s.before = floor, r.countsSince(choice.Period{})
 }
 
-func (c *conductor) judgeStint(floor sim.Time) {
+// measureStint returns the zero value, which calls for no move, if the floor has not risen.
+func (c *conductor) measureStint(floor sim.Time) choice.Stint {
 	r, s := c.run, &c.run.stint
 	covered := floor.Sub(s.floor)
-	measured := choice.Stint{
+	if covered <= 0 {
+		return choice.Stint{}
+	}
+	return choice.Stint{
 		Work: r.periodSince(s.before, covered).Work, Took: c.clock.now - s.at,
 		Workers: r.members[r.job.Recorder].workers, Rest: float64(r.shape.End.Sub(floor)) / float64(covered),
 	}
+}
+
+func (c *conductor) judgeStint(measured choice.Stint, floor sim.Time) {
+	r := c.run
 	verdict := &team.Assess{Job: r.job.ID, Epoch: r.job.Epoch}
 	switch isSparse := r.job.Team.IsSparse; {
 	case !isSparse && measured.SuitsOneNode():
@@ -106,7 +122,7 @@ func (c *conductor) judgeStint(floor sim.Time) {
 		return
 	}
 	what := fmt.Sprintf("assess/%s/%d/%d", r.job.ID, r.job.Epoch, floor)
-	c.proposeBy(&s.assessing, what, Command{Team: &team.Command{Assess: verdict}})
+	c.proposeBy(&r.stint.assessing, what, Command{Team: &team.Command{Assess: verdict}})
 }
 
 func (s *State) assess(c *team.Assess) error {

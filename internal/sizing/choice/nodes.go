@@ -28,6 +28,13 @@ func (s Stint) SuitsOneNode() bool {
 	return isSparse && isSlow && s.Rest >= 1
 }
 
+// IsFarTooSparse reports whether even a short stint leaves no doubt about that: a window holds hardly
+// more than one event, and much of the run is left.
+func (s Stint) IsFarTooSparse() bool {
+	const fewEvents, longRest = 4, 4
+	return s.SuitsOneNode() && s.Events < fewEvents*s.Windows && 8*s.onOneNode(s.Busy) < s.Took && s.Rest >= longRest
+}
+
 // SuitsSeveralNodes reports whether a job that has moved to one node should use the others again.
 func (s Stint) SuitsSeveralNodes() bool {
 	return s.onOneNode(time.Duration(s.shares())*ShareTime) > returnFactor*s.exchanges() && s.Rest >= 1
