@@ -116,7 +116,7 @@ func (c *scheduler) beginRounds() {
 		x.workers = c.workers
 		x.created = time.Now()
 		x.safeEvents, x.timed = cmp.Or(c.slices.fixedBudget, singleRegionBudget), c.slices.fixedBudget == 0
-		x.mostAttempts = mostAttempts
+		x.mostAttempts = leastAttempts
 		x.windows = windows{length: c.w.lookahead, needsRound: true}
 		for _, r := range c.own {
 			x.all = append(x.all, &roundRegion{region: r, rounds: x, spareOut: make([]*outbox, c.w.regions)})
@@ -223,8 +223,12 @@ func (x *rounds) dismiss() {
 	x.await(number)
 }
 
+// performOwn does a task for the worker's own regions, and then for those that others have not got to.
 func (x *rounds) performOwn(worker int, number uint64) {
 	for k := worker; k < len(x.all); k += x.workers {
+		x.all[k].perform(number)
+	}
+	for k := len(x.all) - 1; k >= x.workers; k-- {
 		x.all[k].perform(number)
 	}
 }

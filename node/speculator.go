@@ -118,6 +118,7 @@ func (s *speculator) runWaiting() {
 	r := s.region
 	defer func() {
 		if cause := recover(); r.msg != nil {
+			s.states.KeepChanges()
 			s.postpone()
 			s.onlySafeAt = r.now
 		} else if cause != nil {
@@ -218,6 +219,9 @@ func (s *speculator) handle(i int32, ev *windowEvent) {
 		r.lackHandler()
 	}
 	handler(r.ctx, state, m)
+	if how.layout != nil {
+		s.states.KeepChanges()
+	}
 	if e.flags&flagRemoving != 0 {
 		s.logRemoval()
 	}
@@ -244,9 +248,7 @@ func (s *speculator) saveLarge(how *stateCopy, state unsafe.Pointer) bool {
 	if s.states.Bytes() >= mostLog {
 		r.sliceEnd.Store(0)
 	}
-	if r.ents.used >= pipelineFrom {
-		s.prefetchSlices()
-	}
+	s.prefetchStates()
 	if how.onGrid {
 		s.logOwner()
 	}

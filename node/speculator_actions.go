@@ -4,6 +4,7 @@ import (
 	"slices"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/prefetch"
 	"github.com/simnode/simnode/internal/base/profile"
 	"github.com/simnode/simnode/sim"
 )
@@ -138,6 +139,9 @@ func (s *speculator) emitInWindow(m *sim.Message) {
 	if region := place(m.Dst).region(); region != r.id {
 		s.effects = append(s.effects, effect{kind: sentAway, index: s.tellEvent(region, m), region: int32(region)})
 		return
+	}
+	if slot := place(m.Dst).slot(); slot < r.ents.used {
+		prefetch.Value(r.ents.at(slot))
 	}
 	i := s.addEvent(m, r.now)
 	s.wake(i)

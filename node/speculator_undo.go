@@ -51,7 +51,10 @@ type attempt struct {
 const smallStateWords = 4
 
 // logLengths holds the lengths of the lists of a window.
-type logLengths struct{ states, later, effects, observations, queries int32 }
+type logLengths struct {
+	states                                undo.Mark
+	later, effects, observations, queries int32
+}
 
 // effect is an action of a handler that an undo must take back.
 type effect struct {
@@ -86,7 +89,7 @@ func (s *speculator) coverSlots() {
 
 func (s *speculator) lengths() logLengths {
 	return logLengths{
-		int32(s.states.Mark()), int32(len(s.later)), int32(len(s.effects)),
+		s.states.Mark(), int32(len(s.later)), int32(len(s.effects)),
 		int32(len(s.region.obs.obs)), int32(len(s.queries)),
 	}
 }
@@ -133,7 +136,7 @@ func (s *speculator) undoAttempt(slot uint32, i int32) {
 	if words := s.copies[e.kind].words; words > 0 {
 		copy(unsafe.Slice((*uint64)(r.kinds[e.kind].store.At(e.state)), words), x.state[:])
 	}
-	s.states.Restore(int(from.states), int(to.states))
+	s.states.Restore(from.states, to.states)
 	delete(r.ents.memos, slot)
 	for k := from.later; k < to.later; k++ {
 		s.later[k].Time = sim.Never
@@ -194,7 +197,8 @@ func (s *speculator) commit(edge sim.Time) tally {
 	}
 	s.endPost()
 	s.commitView(edge)
-	t := tally{kept: s.commitEvents(edge), undone: s.undone, savedBytes: uint64(s.states.Bytes())}
+	t := tally{kept: s.commitEvents(edge), undone: s.undone, savedBytes: s.states.Copied}
+	t.logBytes = uint64(s.states.Bytes())
 	s.commitLater()
 	s.commitObservations()
 	for _, x := range s.effects {

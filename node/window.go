@@ -17,10 +17,11 @@ const (
 	// usualEvents is the number of events for each region that a window aims at. Longer windows even out
 	// the load of the regions, but their logs leave the cache.
 	usualEvents = 2048
-	// mostAttempts limits the first pass of a window, in case the events become denser.
-	mostAttempts = 8 * usualEvents
-	// usualLog and mostLog are the same for the bytes of saved states.
-	usualLog, mostLog = 2 << 20, 16 << 20
+	// In case the events become denser, a region's first pass is limited to denser times the attempts
+	// of recent windows, within leastAttempts and mostAttempts.
+	denser, leastAttempts, mostAttempts = 4, 256, 8 * usualEvents
+	// usualLog and mostLog are the same for the bytes of states that have changed.
+	usualLog, mostLog = 1 << 20, 8 << 20
 	// usualTime is the longest time for which a window should occupy a worker.
 	usualTime = preemptAfter / 4
 	// A window should undo no more than one event for keptPerUndone that it keeps.
@@ -41,12 +42,13 @@ type windows struct {
 // tally counts the work of a window.
 type tally struct {
 	kept, undone uint64
-	savedBytes   uint64
-	busy         time.Duration
+	// savedBytes is the size of the large states that were saved, and logBytes that of their changes.
+	savedBytes, logBytes uint64
+	busy                 time.Duration
 }
 
 func (t tally) plus(o tally) tally {
-	return tally{t.kept + o.kept, t.undone + o.undone, t.savedBytes + o.savedBytes, t.busy + o.busy}
+	return tally{t.kept + o.kept, t.undone + o.undone, t.savedBytes + o.savedBytes, t.logBytes + o.logBytes, t.busy + o.busy}
 }
 
 // runWindow runs a window from floor, the time of the first event, until no later than end.
@@ -72,28 +74,32 @@ func (x *rounds) finishWindow(worker int) {
 	x.reached = max(x.reached, edge)
 	x.lead(worker, settle)
 
-	var all tally
+	all, busiest := tally{}, uint64(0)
 	for _, p := range x.all {
-		all = all.plus(p.tally)
+		all, busiest = all.plus(p.tally), max(busiest, p.tally.kept)
 	}
 	ws, w := &x.windows, x.all[0].region.world
 	ws.counts = ws.counts.Plus(lbts.Speculation{Rounds: 1, Kept: all.kept, Undone: all.undone})
 	ws.savedBytes += all.savedBytes
 	ws.needsRound = edge < x.end
-	ws.adapt(all, w, edge == x.floor.Add(ws.length))
+	ws.adapt(all, w, edge.Sub(x.floor))
+	x.mostAttempts = min(max(denser*int(busiest), x.mostAttempts*7/8, leastAttempts), mostAttempts)
 }
 
-// adapt sets the length of the next window from the work of the last one. isWhole tells whether that
-// had its full length.
-func (ws *windows) adapt(all tally, w *world, isWhole bool) {
+// adapt sets the length of the next window from the work of the last one, and how far that got.
+func (ws *windows) adapt(all tally, w *world, span sim.Duration) {
 	regions, workers := uint64(w.regions), time.Duration(min(w.team.Size(), w.regions))
 	// load is 100 if the window has just reached one of its aims.
 	load := max(
 		100*all.kept/(usualEvents*regions),
-		100*all.savedBytes/(usualLog*regions),
+		100*all.logBytes/(usualLog*regions),
 		uint64(100*all.busy/(usualTime*workers)),
 		100*keptPerUndone*all.undone/(all.kept+keptPerUndone),
 	)
+	isWhole := span == ws.length
+	if load > 100 {
+		ws.length = min(ws.length, span.Add(span))
+	}
 	switch step := ws.length/8 + 1; {
 	case load > 400:
 		ws.length -= 4 * step

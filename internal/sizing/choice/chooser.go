@@ -60,7 +60,7 @@ type Chooser struct {
 	Workers int
 	// MostRegions is the largest number of regions.
 	MostRegions int
-	// SpeculativeRegions is the best number of regions for speculation.
+	// SpeculativeRegions is the usual number of regions for speculation.
 	SpeculativeRegions int
 	// MaySpeculate is set if the run may choose to speculate.
 	MaySpeculate bool
@@ -238,15 +238,14 @@ func (c *Chooser) speculationBeatsWaiting(p Period) bool {
 func (c *Chooser) reviewSpeculation(p Period) Verdict {
 	v := Verdict{Layout: p.Layout}
 	regions, waiting := 1, c.timeAlone(p)
-	if n := c.BestRegions(p.Work, p.Regions); n > 1 {
-		shared := waiting/time.Duration(min(n, c.Workers)) + time.Duration(p.Windows)*c.Costs.Meeting
-		if shared < waiting {
-			regions, waiting = n, shared
-		}
+	// Conservative regions keep about half of the workers busy that a lookahead has work for.
+	if gain := min(p.shares()/max(p.Windows, 1), uint64(c.Workers)) / 2; gain > 1 {
+		regions, waiting = c.BestRegions(p.Work, p.Regions), waiting/time.Duration(gain)
 	}
+	best := c.regionsInWindows(p)
 	switch lost := p.InRounds - waiting; {
-	case v.Regions > c.SpeculativeRegions && 2*waiting > p.InRounds && p.repays(p.InRounds/5):
-		v.Regions = c.SpeculativeRegions
+	case best != v.Regions && 2*waiting > p.InRounds && p.repays(p.InRounds/5):
+		v.Regions = best
 	case lost <= 0:
 		v.Settled = true
 	case lost >= leastLoss+p.changeTime() && p.repays(lost):
@@ -257,6 +256,23 @@ func (c *Chooser) reviewSpeculation(p Period) Verdict {
 		}
 	}
 	return v
+}
+
+// regionsInWindows returns the best number of speculating regions. Many workers wait less for each
+// other if each has two, but only long windows make up for the further borders.
+func (c *Chooser) regionsInWindows(p Period) int {
+	const fewEvents, manyEvents = 96, 256 // of one region in a window
+	few, many := c.SpeculativeRegions, min(RegionsPerWorker*c.SpeculativeRegions, c.mostWithCopies(p))
+	each := p.Speculation.Kept / max(p.Speculation.Rounds, 1) / uint64(many)
+	switch {
+	case c.Workers < manyWorkers || p.Regions < few || many <= few:
+		return min(p.Regions, few)
+	case p.Events < 4*manyEvents*uint64(many): // the reviews have kept the windows short
+		return p.Regions
+	case each >= manyEvents || (each >= fewEvents && p.Regions > few):
+		return max(many, p.Regions)
+	}
+	return few
 }
 
 // timeAlone estimates how long one region would have taken for a speculative period.

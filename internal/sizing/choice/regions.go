@@ -48,7 +48,7 @@ func FirstRegions(p *sim.Program, nodes, workers int) int {
 	return max(each*nodes*workers, len(p.Apart)+1)
 }
 
-// SpeculativeRegions returns the best number of regions for rounds, in which every border counts
+// SpeculativeRegions returns the usual number of regions for speculation, in which every border counts
 // and no worker has to wait for a bound.
 func SpeculativeRegions(p *sim.Program, most, workers int) int {
 	return min(most, max(workers, len(p.Apart)+1))

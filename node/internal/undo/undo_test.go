@@ -49,13 +49,14 @@ func TestRestoreGoesBackToAnyMark(t *testing.T) {
 	s := &state{Ring: make([]byte, 0, 3000)}
 	log := new(Log)
 	for round := range 200 {
-		var marks []int
+		var marks []Mark
 		var texts []string
 		for range 1 + r.IntN(20) {
 			marks, texts = append(marks, log.Mark()), append(texts, s.text())
 			// The smaller limit ends some calls of Save halfway.
 			if limit := []int{1 << 20, 500}[r.IntN(2)]; log.Save(layout, unsafe.Pointer(s), limit) {
 				s.change(r)
+				log.KeepChanges()
 			} else if limit > 500 {
 				t.Fatal("a state within the limit was not saved")
 			}
@@ -64,7 +65,10 @@ func TestRestoreGoesBackToAnyMark(t *testing.T) {
 			runtime.GC() // the log alone holds what was replaced
 		}
 		back := r.IntN(len(marks))
-		log.Restore(marks[back], log.Mark())
+		marks = append(marks, log.Mark())
+		for i := len(marks) - 2; i >= back; i-- {
+			log.Restore(marks[i], marks[i+1])
+		}
 		if s.text() != texts[back] {
 			t.Fatalf("round %d: %s\nwant %s", round, s.text(), texts[back])
 		}
