@@ -119,6 +119,7 @@ func (s *Sampler) Divide(ctx context.Context, l forecast.Layout) error {
 		}
 	}
 	var locating []time.Duration
+	publishers := s.publishersByKind()
 	for i, probes := range s.probes {
 		w, regions, err := divide(ctx, probes, l.Regions)
 		if err != nil {
@@ -128,7 +129,7 @@ func (s *Sampler) Divide(ctx context.Context, l forecast.Layout) error {
 		if p.Divisions == nil {
 			p.Divisions = map[forecast.Layout]forecast.Division{}
 		}
-		p.Divisions[l] = w.division(probes, regions, l)
+		p.Divisions[l] = w.division(probes, regions, l, publishers)
 		if took := w.timeLocating(probes); took > 0 {
 			locating = append(locating, took)
 		}
@@ -218,15 +219,49 @@ func (w *world) polledPhases() float64 {
 	return min(phases, 1)
 }
 
+// publishersByKind counts the entities that have published by the end of the sample.
+func (s *Sampler) publishersByKind() []float64 {
+	counts := make([]float64, len(s.prog.Kinds))
+	if r := s.r; r.view != nil {
+		r.ents.each(func(slot uint32, e *entity) {
+			if r.view.published(slot) {
+				counts[e.kind]++
+			}
+		})
+	}
+	return counts
+}
+
+// sharesOfPublishers returns, by kind, the share of all publishers that a probe of one stands for.
+// Kinds differ in their ghosts, and a few depots may have as many events as all of their vans.
+func sharesOfPublishers(probes []probe, publishers []float64) []float64 {
+	shares, all := make([]float64, len(publishers)), 0.0
+	for _, p := range probes {
+		if p.published {
+			shares[p.to.kind]++
+		}
+	}
+	for kind, probed := range shares {
+		if probed > 0 {
+			entities := max(publishers[kind], 1)
+			shares[kind], all = entities/probed, all+entities
+		}
+	}
+	for kind := range shares {
+		shares[kind] /= max(all, 1)
+	}
+	return shares
+}
+
 // division counts probes by their regions. Each node has a range of regions, as in a cluster.
-func (w *world) division(probes []probe, regions []uint16, l forecast.Layout) forecast.Division {
+func (w *world) division(probes []probe, regions []uint16, l forecast.Layout, publishers []float64) forecast.Division {
 	d := forecast.Division{Lookahead: w.apart, CutEvery: w.margins.CutEvery, PolledPhases: w.polledPhases()}
 	d.Adjoining, d.IsLocal = w.adjoiningNodes()
 	d.HasHub = d.IsLocal && w.declared.Hub != nil
 	d.Dims = w.prog.Space.Dims
 	nodeOf := func(region int) int { return region * l.Nodes / l.Regions }
 	inRegion, onNode := make([]float64, l.Regions), make([]float64, l.Nodes)
-	list, published := make(regionSet, (l.Regions+63)/64), 0.0
+	list, shares := make(regionSet, (l.Regions+63)/64), sharesOfPublishers(probes, publishers)
 	for i, p := range probes {
 		to, share := int(regions[2*i]), 1/float64(len(probes))
 		inRegion[to] += share
@@ -240,22 +275,20 @@ func (w *world) division(probes []probe, regions []uint16, l forecast.Layout) fo
 		if !p.published {
 			continue
 		}
-		published++
 		clear(list)
 		w.addGhostRegions(p.to.id, p.to.kind, w.space.Wrap(p.to.at), list)
 		for k, set := range list {
 			for ; set != 0; set &= set - 1 {
 				region := k<<6 + bits.TrailingZeros64(set)
 				if region != to {
-					d.Ghosts++
+					d.Ghosts += shares[p.to.kind]
 				}
 				if nodeOf(region) != nodeOf(to) {
-					d.RemoteGhosts++
+					d.RemoteGhosts += shares[p.to.kind]
 				}
 			}
 		}
 	}
-	d.Ghosts, d.RemoteGhosts = d.Ghosts/max(published, 1), d.RemoteGhosts/max(published, 1)
 	d.Busiest = max(slices.Max(inRegion), slices.Max(onNode)/float64(l.Workers))
 	return d
 }

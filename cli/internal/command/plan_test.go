@@ -2,6 +2,7 @@ package command
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/sizing/forecast"
@@ -221,6 +223,11 @@ results: {visit: stay.mean in s, pause: away.mean in s, last: late.mean}
 	if err != nil {
 		t.Fatal(err)
 	}
+	for _, d := range []sim.Duration{sim.Microsecond, 10 * sim.Second, 10 * sim.Minute, sim.Hour} {
+		if other, err := session.Load(t.Context(), f.withLookahead(d).Options); err != nil || other.Program.Limits.Lookahead != d {
+			t.Errorf("the lookahead %v is not set: %v", d, err)
+		}
+	}
 	sample := &forecast.Sample{Periods: []forecast.Period{{To: sim.Time(6 * sim.Hour)}}}
 	l := lookaheadJSON{lookahead: sim.Second}
 	l.compareAnswers(t.Context(), f, &sampledRun{plan: loaded, sample: sample})
@@ -231,5 +238,39 @@ results: {visit: stay.mean in s, pause: away.mean in s, last: late.mean}
 	visit, pause := l.Answers[0], l.Answers[1]
 	if !visit.IsReal || math.Abs(visit.By-2) > 1e-6 || pause.IsReal || l.Answers[2].Shift != nil {
 		t.Errorf("got %s", &text)
+	}
+}
+
+// Only the depots have ghosts. They are few, although they handle a good share of the events.
+func TestPlanCountsGhostsByEntitiesAndNotByEvents(t *testing.T) {
+	const scenario = `model: platforms
+end: 2 h
+lookahead: 1 s
+areas: {land: {west: 0 km, east: 500 km, south: 0 km, north: 500 km}}
+templates:
+  depot:
+    parts: {docks: {is: resource, capacity: 100}}
+    rules: [{on: start, do: "for i in range(50): spawn(van)"}]
+  van:
+    parts: {move: {is: mover, speed: 35 km/h}, dock: {is: ticket, for: docks}}
+    process: |
+      while true:
+        wait(move.go(ahead(parent.position, uniform(0 deg, 360 deg), exponential(5 km))))
+        wait(dock.request(at=parent, hold=10 min))
+platforms: [{template: depot, count: 32, in: land}]
+`
+	file := filepath.Join(tempDirWith(t, map[string]string{"s.yaml": scenario}), "s.yaml")
+	sampler, err := new(sampledRun).setUp(t.Context(), session.Options{File: file, Models: models.All()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	l := forecast.Layout{Nodes: 1, Workers: 16, Regions: 16}
+	sample, err := sampler.Run(t.Context(), time.Hour)
+	if err = cmp.Or(err, sampler.Divide(t.Context(), l)); err != nil {
+		t.Fatal(err)
+	}
+	const want = 32 * 15 / (32 * 51.0) // each depot in all other regions
+	if got := sample.Periods[1].Divisions[l].Ghosts; got > 1.01*want {
+		t.Errorf("got %.2f ghosts for each entity, want at most %.2f", got, want)
 	}
 }
