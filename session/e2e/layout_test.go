@@ -49,3 +49,16 @@ func TestARunChoosesItsRegionsUnlessTheyAreGiven(t *testing.T) {
 		t.Errorf("by default, want digest %s:\n%s", given.Digest, text)
 	}
 }
+
+func TestScalingSaysWhichMethodItHasTimed(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "thin.yaml")
+	check(t, os.WriteFile(file, []byte("model: phold\nend: 20 s\nparams: {entities: 100, lookahead: 1 ns}\n"), 0o600))
+	for _, sync := range []string{"conservative", "speculative"} {
+		o := session.Options{Models: models.All(), File: file, Out: t.TempDir(), Scaling: 4, Sync: sync}
+		s, err := session.Start(t.Context(), o).Wait(t.Context())
+		check(t, err)
+		if s.Scaling.Sync != sync || (s.Limit.Sync.Rounds > 0) != (sync == "speculative") {
+			t.Errorf("got %q and %+v, want %s", s.Scaling.Sync, s.Limit.Sync, sync)
+		}
+	}
+}
