@@ -23,7 +23,7 @@ func (p *Program) NeedsOneRegion() bool { return p.Limits.Lookahead == 0 || p.Is
 // WhyOneRegion says why the program cannot be divided into regions, as a clause that follows
 // "because", and what to do about it. Both are empty if it can be divided.
 func (p *Program) WhyOneRegion() (reason, remedy string) {
-	const askPlan = `let "simnode plan" look for a lookahead that pays`
+	const askPlan = `let the command "plan" look for a lookahead that pays`
 	switch {
 	case !p.NeedsOneRegion():
 		return "", ""
