@@ -50,7 +50,7 @@ func (c *localRun) runRounds(worker int) bool {
 	return true
 }
 
-// reportAll finishes the time slices of all regions at once. The solver requires this when regions
+// reportAll tells the solver the next events of all regions at once. It requires this when regions
 // have passed events to each other without reporting the events.
 func (c *localRun) reportAll() {
 	reports := make([]lbts.Report, len(c.own))
@@ -61,7 +61,4 @@ func (c *localRun) reportAll() {
 		}
 	}
 	c.check(c.solver.ReportAll(reports))
-	for _, r := range c.own {
-		c.finishSlice(r, new(r.endSlice()))
-	}
 }

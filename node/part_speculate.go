@@ -58,11 +58,6 @@ func (p *Part) runRounds(worker int) bool {
 	if !p.workersStarted { // no timer preempts a Turn
 		passed = func(sim.Time) { p.preempt() }
 	}
-	p.leadRounds(worker, floor, end, passed, func() {
-		p.committed = p.rounds.reached
-		for _, r := range p.own {
-			p.finishSlice(r, new(r.endSlice()))
-		}
-	})
+	p.leadRounds(worker, floor, end, passed, func() { p.committed = p.rounds.reached })
 	return true
 }

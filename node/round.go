@@ -29,6 +29,8 @@ type roundRegion struct {
 	mustReport bool
 	// tally is what the region has done in the last window.
 	tally tally
+	// report is that of the last time slice.
+	report sliceReport
 
 	_ padding
 	// arriving is locked by a sender that appends to arrived or to notices.
@@ -47,7 +49,7 @@ func (p *roundRegion) perform(number uint64) {
 	}
 	defer p.finished.Store(number)
 	x, r := p.rounds, p.region
-	if x.timed && (x.task != settle || r.speculating != nil) {
+	if x.timed && (x.task == runSafe || x.task == openWindow || r.speculating != nil) {
 		ledger := r.world.team.Ledger
 		started := ledger.Now(x.created)
 		defer func() { p.noteBusy(ledger.Now(x.created) - started) }() // a handler may exit the goroutine
@@ -69,6 +71,13 @@ func (p *roundRegion) perform(number uint64) {
 			p.tally = p.tally.plus(p.speculator.commit(x.readEdge()))
 		}
 		p.settle()
+	case report:
+		p.takeArrived()
+		if r.view != nil {
+			r.view.advance(r.now)
+		}
+		r.progressEvents.Store(r.events)
+		p.report = r.endSlice()
 	}
 }
 

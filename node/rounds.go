@@ -61,6 +61,8 @@ const (
 	// openWindow includes the window's first pass.
 	openWindow
 	runPass
+	// report ends the time slice.
+	report
 )
 
 func (x *rounds) readEdge() sim.Time { return sim.Time(x.edge.Load()) }
@@ -77,8 +79,8 @@ func (c *scheduler) isQuiet() bool { return !c.pacing.hold && !c.isOccupied() }
 // leadRounds advances all regions from floor, the time of their first event, until they reach end,
 // are preempted or have something to report. It calls passed, unless that is nil, with each time
 // before which all is committed. It is called with mu held, and releases mu meanwhile. With mu held
-// again, it calls report, which must finish the time slices of the regions.
-func (c *scheduler) leadRounds(worker int, floor, end sim.Time, passed func(sim.Time), report func()) {
+// again, it calls ended, and then finishes the time slices of the regions.
+func (c *scheduler) leadRounds(worker int, floor, end sim.Time, passed func(sim.Time), ended func()) {
 	x, ledger := &c.rounds, c.w.team.Ledger
 	speculates := c.speculative
 	c.beginRounds()
@@ -89,9 +91,12 @@ func (c *scheduler) leadRounds(worker int, floor, end sim.Time, passed func(sim.
 		x.dismiss()
 		x.abandon(worker)
 		c.mu.Lock()
-		c.endRounds()
 		ledger.Enter(stage)
-		report()
+		c.endRounds()
+		ended()
+		for _, p := range x.all {
+			c.finishSlice(p.region, &p.report)
+		}
 	}()
 	for due := false; floor < end && !due; {
 		if speculates && !x.windows.needsRound {
@@ -107,6 +112,7 @@ func (c *scheduler) leadRounds(worker int, floor, end sim.Time, passed func(sim.
 			passed(min(floor, end))
 		}
 	}
+	x.lead(worker, report)
 }
 
 // beginRounds takes all regions for the calling worker, and calls the other workers to assist.
@@ -134,18 +140,12 @@ func (c *scheduler) beginRounds() {
 	c.changed()
 }
 
-// endRounds returns the regions to the scheduler, after they have settled.
+// endRounds returns the regions to the scheduler, after they have reported.
 func (c *scheduler) endRounds() {
 	x := &c.rounds
 	c.speculation = x.windows.counts
 	for _, p := range x.all {
-		r := p.region
-		p.takeArrived()
-		if r.view != nil {
-			r.view.advance(r.now)
-		}
-		r.progressEvents.Store(r.events)
-		c.ready.busy[r.id] = false
+		c.ready.busy[p.region.id] = false
 	}
 	c.slices.running--
 	c.changed()
@@ -165,16 +165,18 @@ func (x *rounds) begin(floor, end sim.Time) {
 	x.edge.Store(int64(end))
 }
 
-// abandon settles the regions if a handler has exited the leader's goroutine. It calls no handler.
+// abandon ends the time slice if a handler has exited the leader's goroutine. It calls no handler.
 func (x *rounds) abandon(worker int) {
 	switch x.task {
-	case settle:
+	case report:
+		return
 	case runSafe:
 		x.lead(worker, settle)
-	default:
+	case openWindow, runPass:
 		x.lowerEdge(x.floor)
 		x.finishWindow(worker)
 	}
+	x.lead(worker, report)
 }
 
 // claimPolls is the number of times the leader polls for other workers to claim their regions,

@@ -55,6 +55,7 @@ func newStateCopy(t reflect.Type, onGrid bool) stateCopy {
 func newSpeculator(p *roundRegion) *speculator {
 	w := p.region.world
 	s := &speculator{region: p.region, shared: p, rounds: p.rounds, onlySafeAt: -1, post: newPost(w.regions)}
+	s.metresPerY = metresPerY(w.prog.Space)
 	for _, k := range w.prog.Kinds {
 		// A model's own encoding may lose something, and must not make results depend on speculation.
 		how := stateCopy{layout: new(undo.Layout), isImpossible: true}

@@ -2,6 +2,7 @@ package node
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"sort"
 
@@ -26,7 +27,8 @@ type windowView struct {
 	// longestHop and largestLead are those of the region's warnings.
 	longestHop, largestLead float64
 
-	queries []pastQuery
+	queries    []pastQuery
+	metresPerY float64
 	// firstChange is the earliest time at which a publication of this window can become visible.
 	firstChange sim.Time
 	// lastQuery is a time that no query in the list is after.
@@ -181,13 +183,16 @@ func (s *speculator) undoQueries(x *viewChange) {
 		motions = append(motions, &x.motion)
 	}
 	w := s.region.world
+	south, north := s.span(motions, x.visible)
 	for i := range s.queries {
 		q := &s.queries[i]
 		if q.at < x.visible || q.kinds>>x.kind&1 == 0 || (q.only != 0 && q.only != x.id) {
 			continue
 		}
-		const rounding = 1 + 1e-9
-		reach := fp.Unfused(q.radius*rounding) + w.margins.Tolerance
+		reach := fp.Unfused(q.radius*roundingFactor) + w.margins.Tolerance
+		if y := fp.Unfused(q.centre.Y * s.metresPerY); y+reach < south || y-reach > north {
+			continue
+		}
 		for _, m := range motions {
 			if !(w.space.Distance(q.centre, w.space.Position(*m, q.at)) > reach) {
 				s.rollBack(q.slot, q.at)
@@ -195,6 +200,33 @@ func (s *speculator) undoQueries(x *viewChange) {
 			}
 		}
 	}
+}
+
+// roundingFactor lengthens a distance by more than any error of rounding.
+const roundingFactor = 1 + 1e-6
+
+// span returns the metres along the Y axis between which some motions stay, from a time until the end
+// of the window. That rules out most queries at little cost.
+func (s *speculator) span(motions []*sim.Motion, from sim.Time) (south, north float64) {
+	space := s.region.world.space
+	south, north = math.Inf(1), math.Inf(-1)
+	for _, m := range motions {
+		y := fp.Unfused(space.Position(*m, from).Y * s.metresPerY)
+		way := fp.Unfused(space.Speed(*m) * s.end.Sub(from).Seconds() * roundingFactor)
+		south, north = min(south, y-way), max(north, y+way)
+	}
+	return south, north
+}
+
+// metresPerY returns the least distance between two positions whose Y differs by 1.
+func metresPerY(space sim.Space) float64 {
+	switch {
+	case space.Kind == sim.Earth:
+		return spatial.EarthRadius * math.Pi / 180
+	case space.Periodic[1]:
+		return 0
+	}
+	return 1
 }
 
 // look makes the scene show the present, logs a query, and returns the region that answers it.
