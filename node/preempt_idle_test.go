@@ -9,7 +9,7 @@ import (
 //simnode:race
 func TestPreemptionSleepsWhileNoTimeSliceRuns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &scheduler{finished: make(chan struct{}), slices: newTimeSlices()}
+		c := &scheduler{w: new(world), finished: make(chan struct{}), slices: newTimeSlices()}
 		defer close(c.finished)
 		go c.preemptWhileBusy()
 		preemptions := func() (n int) {
