@@ -118,7 +118,8 @@ func (s *speculator) runPass() {
 func (s *speculator) runWaiting() {
 	r := s.region
 	defer func() {
-		if cause := recover(); r.msg != nil {
+		cause := recover()
+		if r.msg != nil {
 			s.states.KeepChanges()
 			s.postpone()
 			s.onlySafeAt = r.now

@@ -19,7 +19,8 @@ const (
 	usualEvents = 2048
 	// In case the events become denser, a region's first pass is limited to denser times the attempts
 	// of recent windows, within leastAttempts and mostAttempts.
-	denser, leastAttempts, mostAttempts = 4, 256, 8 * usualEvents
+	denser                      = 4
+	leastAttempts, mostAttempts = 256, 8 * usualEvents
 	// usualLog and mostLog are the same for the bytes of states that have changed.
 	usualLog, mostLog = 1 << 20, 8 << 20
 	// usualTime is the longest time for which a window should occupy a worker.
