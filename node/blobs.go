@@ -40,6 +40,34 @@ func (b *blobs) reuse(size int) []byte {
 	return b.made[i][:size]
 }
 
+// spareBlobs holds the memory of small payloads that nothing refers to, by their size in words.
+type spareBlobs struct {
+	byWords [reusedSize/8 + 1][][]byte
+	count   int
+}
+
+// mostSpareBlobs limits the memory of a region that receives more than it sends.
+const mostSpareBlobs = 4096
+
+func (s *spareBlobs) keep(data []byte) {
+	if words := len(data) / 8; len(data)%8 == 0 && words < len(s.byWords) && s.count < mostSpareBlobs {
+		s.byWords[words], s.count = append(s.byWords[words], data), s.count+1
+	}
+}
+
+// take returns zeroed memory for a payload.
+func (s *spareBlobs) take(size int) []byte {
+	words := size / 8
+	if size%8 != 0 || words >= len(s.byWords) || len(s.byWords[words]) == 0 {
+		return alignedBytes(size)
+	}
+	last := len(s.byWords[words]) - 1
+	data := s.byWords[words][last]
+	s.byWords[words], s.count = s.byWords[words][:last], s.count-1
+	clear(data)
+	return data
+}
+
 func (b *blobs) put(data []byte) uint64 {
 	b.used++
 	i := uint64(len(b.data))

@@ -23,10 +23,11 @@ type speculator struct {
 
 	// floor is the time at which the window begins, and end where it ends unless its edge is lowered.
 	floor, end sim.Time
-	// pass counts the passes of all windows.
-	pass uint32
+	// pass counts the passes of all windows, and firstPass is the first of this one.
+	pass, firstPass uint32
 	// mostAttempts limits the length of attempts, and firstOfPass is its length at the start of the pass.
 	mostAttempts, firstOfPass int
+	spareBlobs                spareBlobs
 	agenda
 	windowLog
 	windowView
@@ -71,7 +72,7 @@ func newSpeculator(p *roundRegion) *speculator {
 func (s *speculator) open(floor, end sim.Time, mostAttempts int) {
 	r := s.region
 	s.floor, s.end = floor, end
-	s.mostAttempts = mostAttempts
+	s.mostAttempts, s.firstPass = mostAttempts, s.pass+1
 	s.rounds.lowerEdge(s.firstObstacle(floor))
 	s.agenda.begin()
 	s.beginLog(floor)
@@ -156,7 +157,7 @@ const laterPasses = 2
 // mayGoOn reports whether the log has room and the window has time, and says when to ask again.
 func (s *speculator) mayGoOn() bool {
 	r, factor := s.region, 1
-	if s.tookQueue {
+	if s.pass != s.firstPass {
 		factor = laterPasses
 	}
 	room := factor*s.mostAttempts - len(s.attempts)
@@ -170,11 +171,15 @@ func (s *speculator) mayGoOn() bool {
 func (s *speculator) handle(i int32, ev *windowEvent) {
 	r, m := s.region, &ev.msg
 	slot := place(m.Dst).slot()
-	if slot >= r.ents.used || r.ents.at(slot).gen != place(m.Dst).gen() {
+	if slot >= r.ents.used {
 		ev.status = lost
 		return
 	}
 	e, previous := r.ents.at(slot), int32(noAttempt)
+	if e.gen != place(m.Dst).gen() {
+		ev.status = lost
+		return
+	}
 	if e.last >= s.floor || s.hasSkipped { // saves a cache miss
 		previous = s.lastAttempt[slot]
 	}
@@ -184,7 +189,7 @@ func (s *speculator) handle(i int32, ev *windowEvent) {
 		return
 	}
 	record := s.beginAttempt(i, previous, slot, e)
-	if e.flags&flagRemoving != 0 || (r.queue.HasCancelled() && r.queue.IsCancelled(m)) {
+	if e.flags&flagRemoving != 0 || (r.queue.HasCancelled() && m.Source() == e.id && r.queue.IsCancelled(m)) {
 		ev.status, s.hasSkipped = skipped, true
 		return
 	}

@@ -30,6 +30,25 @@ func (s *speculator) refuse() {
 // Send implements sim.Engine.
 func (s *speculator) Send(to sim.EntityID, d sim.Duration, event uint16, p sim.Priority, b sim.Body) {
 	r := s.region
+	at := place(to - r.direct.first)
+	switch t, n := r.now+sim.Time(d), len(s.later); {
+	case t < s.end || r.hasWatching || n == cap(s.later):
+	case to == r.self.id:
+		at = place(r.msg.Dst).inRegion()
+		fallthrough
+	case uint64(at) < r.direct.count && d >= r.world.lookahead: // the common event needs no lookup
+		s.later = s.later[:n+1]
+		m := &s.later[n]
+		m.Time, m.Dst = t, uint64(at|makePlace(r.id, 0, 0))
+		m.Key, m.Seq = sim.MakeKey(p, r.self.id), r.nextSeq()<<16|uint64(event)
+		m.Body = b
+		return
+	}
+	s.send(to, d, event, p, b)
+}
+
+func (s *speculator) send(to sim.EntityID, d sim.Duration, event uint16, p sim.Priority, b sim.Body) {
+	r := s.region
 	if to == r.self.id {
 		s.Schedule(d, event, p, b)
 		return
@@ -98,7 +117,7 @@ func (s *speculator) Again(d sim.Duration) sim.Ref {
 	b := m.Body
 	if r.blobs.used > 0 && r.isLarge(m) {
 		data := r.Payload(m)
-		copy(r.NewPayload(&b, len(data)), data)
+		copy(s.NewPayload(&b, len(data)), data)
 	}
 	return s.Schedule(d, m.Event(), m.Priority(), b)
 }
@@ -249,7 +268,11 @@ func (s *speculator) Log(line string) { s.region.Log(line) }
 func (s *speculator) Timer() *profile.Timer { return s.region.timer }
 
 // NewPayload implements sim.Engine. The commit frees the payloads that no event needs.
-func (s *speculator) NewPayload(b *sim.Body, size int) []byte { return s.region.NewPayload(b, size) }
+func (s *speculator) NewPayload(b *sim.Body, size int) []byte {
+	data := s.spareBlobs.take(size)
+	b.A = s.region.blobs.put(data)
+	return data
+}
 
 // Payload implements sim.Engine.
 func (s *speculator) Payload(m *sim.Message) []byte { return s.region.Payload(m) }

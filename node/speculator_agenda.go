@@ -33,15 +33,15 @@ const (
 // agenda holds the events of a window, and finds the first that waits.
 type agenda struct {
 	events []windowEvent
-	// queued is an event that was taken from the queue and has not had its turn, or -1.
-	queued int32
+	// events[next:taken] were taken from the queue, in order, and have not had their turn.
+	next, taken int32
 	// tookQueue is set once the queue holds no event before the edge.
 	tookQueue bool
 	// woken is a heap of the other events that wait. It may also hold events that were revoked since.
 	woken []int32
 }
 
-func (a *agenda) begin() { *a = agenda{events: a.events[:0], queued: -1, woken: a.woken[:0]} }
+func (a *agenda) begin() { *a = agenda{events: a.events[:0], woken: a.woken[:0]} }
 
 func (a *agenda) hasWaiting() bool { return !a.tookQueue || len(a.woken) > 0 }
 
@@ -58,23 +58,40 @@ func (a *agenda) precedes(i, j int32) bool { return a.events[i].msg.Before(&a.ev
 
 // nextWaiting returns the first event in event order, or -1.
 func (s *speculator) nextWaiting() int32 {
-	if s.queued < 0 && !s.tookQueue {
-		r := s.region
-		if r.pipeline.on {
-			r.stepPipeline()
-		}
-		if q := r.queue; q.HasNext(s.end) {
-			s.queued = s.addEvent(q.TakeNext(), fromQueue)
-		} else if m := q.Take(s.end); m != nil {
-			s.queued = s.addEvent(m, fromQueue)
-		}
+	if s.next == s.taken && !s.tookQueue {
+		s.takeQueued()
 	}
-	i := s.queued
-	if len(s.woken) > 0 && (i < 0 || s.precedes(s.woken[0], i)) {
+	hasQueued := s.next < s.taken
+	switch {
+	case len(s.woken) > 0 && (!hasQueued || s.precedes(s.woken[0], s.next)):
 		return s.takeWoken()
+	case hasQueued:
+		s.next++
+		return s.next - 1
 	}
-	s.queued = -1
-	return i
+	return -1
+}
+
+// takeQueued takes the next event from the queue. Where the region would prefetch by a pipeline, it
+// takes many, so that the cache misses of their receivers overlap.
+func (s *speculator) takeQueued() {
+	const many = 64
+	r, q := s.region, s.region.queue
+	s.next = int32(len(s.events))
+	for n := 0; n == 0 || (n < many && r.pipeline.on); n++ {
+		if q.HasNext(s.end) {
+			s.addEvent(q.TakeNext(), fromQueue)
+		} else if m := q.Take(s.end); m != nil {
+			s.addEvent(m, fromQueue)
+		} else {
+			s.tookQueue = true
+			break
+		}
+	}
+	s.taken = int32(len(s.events))
+	if r.pipeline.on {
+		s.prefetchTaken()
+	}
 }
 
 // wake lets an event wait for its turn.
@@ -110,5 +127,10 @@ func (a *agenda) waits(event sim.Ref) bool {
 		ev := &a.events[i]
 		return ev.msg.Key == event.Key && ev.msg.Seq == event.Seq && ev.msg.Time == event.At && ev.status == waiting
 	}
-	return (a.queued >= 0 && is(a.queued)) || slices.ContainsFunc(a.woken, is)
+	for i := a.next; i < a.taken; i++ {
+		if is(i) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(a.woken, is)
 }

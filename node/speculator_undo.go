@@ -245,7 +245,11 @@ func (s *speculator) commitEvents(edge sim.Time) (kept uint64) {
 		case !r.queue.Uncancel(sim.Ref{Key: m.Key, Seq: m.Seq}):
 			r.dropped++
 		}
-		r.freeBlob(m)
+		if r.blobs.used > 0 && r.isLarge(m) {
+			if data := r.blobs.take(m.Body.A); ev.caused != fromQueue { // no checkpoint has seen it
+				s.spareBlobs.keep(data)
+			}
+		}
 	}
 	r.now = now
 	r.load.releaseBin(s.binEnd)
@@ -253,13 +257,17 @@ func (s *speculator) commitEvents(edge sim.Time) (kept uint64) {
 }
 
 func (s *speculator) commitLater() {
-	r := s.region
+	r, q := s.region, s.region.queue
 	for i := range s.later {
 		m := &s.later[i]
-		if region := place(m.Dst).region(); region == r.id && m.Time != sim.Never {
-			r.queue.Push(m)
-		} else {
+		if region := place(m.Dst).region(); region != r.id || m.Time == sim.Never {
 			r.post(region, false, m)
+		} else if bucket, hasRoom := q.Room(m.Time); hasRoom {
+			queued := q.Add(bucket, m.Time)
+			*queued = *m
+			queued.Dst = uint64(place(m.Dst).inRegion()) | q.Era
+		} else {
+			q.Push(m)
 		}
 	}
 }

@@ -4,6 +4,8 @@ package undo
 import (
 	"reflect"
 	"unsafe"
+
+	"github.com/simnode/simnode/internal/base/prefetch"
 )
 
 // Layout says where the values of a type point to other memory.
@@ -68,6 +70,19 @@ func (l *Layout) sizeOf(first unsafe.Pointer, n uintptr) uintptr {
 		}
 	}
 	return size
+}
+
+// Prefetch prefetches the start of each slice in the value at p, for a later Save.
+func (l *Layout) Prefetch(p unsafe.Pointer) {
+	const most = 256
+	for _, k := range l.links {
+		if k.element == nil {
+			continue
+		}
+		if s := (*sliceHeader)(unsafe.Add(p, k.offset)); s.cap > 0 {
+			prefetch.Bytes(s.first, min(s.cap*k.element.size, most))
+		}
+	}
 }
 
 type sliceHeader struct {
