@@ -57,7 +57,7 @@ type Config struct {
 	// them all. The wait is halved if a member is draining, and grows if the joining nodes were
 	// lost repeatedly. The default is 1 s.
 	GatherFor time.Duration
-	// Stint is the least time over which the coordinator judges whether a job's lookaheads hold enough
+	// Stint is the usual time over which the coordinator judges whether a job's lookaheads hold enough
 	// work for several nodes. The default is 10 s.
 	Stint time.Duration
 	// MostRecoveries is the number of recoveries allowed without a new checkpoint in between, not

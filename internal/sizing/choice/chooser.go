@@ -262,17 +262,18 @@ func (c *Chooser) reviewSpeculation(p Period) Verdict {
 // other if each has two, but only long windows make up for the further borders.
 func (c *Chooser) regionsInWindows(p Period) int {
 	const fewEvents, manyEvents = 96, 256 // of one region in a window
-	few, many := c.SpeculativeRegions, min(RegionsPerWorker*c.SpeculativeRegions, c.mostWithCopies(p))
+	few, many := c.SpeculativeRegions, min(RegionsPerWorker*c.SpeculativeRegions, c.MostRegions)
 	each := p.Speculation.Kept / max(p.Speculation.Rounds, 1) / uint64(many)
 	switch {
 	case c.Workers < manyWorkers || p.Regions < few || many <= few:
 		return min(p.Regions, few)
-	case p.Events < 4*manyEvents*uint64(many): // the reviews have kept the windows short
-		return p.Regions
-	case each >= manyEvents || (each >= fewEvents && p.Regions > few):
-		return max(many, p.Regions)
+	case p.Changes > 0 || p.Events < 4*manyEvents*uint64(many): // or reviews have kept the windows short
+	case each < fewEvents:
+		return few
+	case each >= manyEvents && p.Regions == few && c.mostWithCopies(p) >= many && p.repays(p.InRounds/20):
+		return many
 	}
-	return few
+	return p.Regions
 }
 
 // timeAlone estimates how long one region would have taken for a speculative period.

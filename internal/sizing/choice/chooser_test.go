@@ -138,3 +138,27 @@ func TestRegionsThatCopyAllEntitiesGrowOnlyIfThatPays(t *testing.T) {
 		}
 	}
 }
+
+func TestManyWorkersChangeTheirSpeculatingRegionsAtMostOnce(t *testing.T) {
+	for _, c := range []struct {
+		name                            string
+		workers, regions, each, changes int
+		want                            int
+	}{
+		{"long windows", 16, 16, 20_000, 0, 32},
+		{"short windows", 16, 32, 1000, 0, 16},
+		{"windows in between", 16, 16, 5000, 0, 16},
+		{"the same in more regions", 16, 32, 5000, 0, 32},
+		{"long windows after a change", 16, 16, 20_000, 1, 16},
+		{"short windows after a change", 16, 32, 1000, 1, 32},
+		{"few workers", 2, 4, 20_000, 0, 2},
+	} {
+		chooser := Chooser{Workers: c.workers, SpeculativeRegions: c.workers, MostRegions: 2 * c.workers}
+		p := Period{Layout: Layout{c.regions, true}, Changes: c.changes, Rest: 50, InRounds: time.Second}
+		p.Events = uint64(100 * c.each)
+		p.Speculation.Rounds, p.Speculation.Kept = 100, p.Events
+		if got := chooser.regionsInWindows(p); got != c.want {
+			t.Errorf("%s: %d regions, want %d", c.name, got, c.want)
+		}
+	}
+}

@@ -33,3 +33,17 @@ func TestAJobKeepsToOneNodeWhileItsWindowsHoldLittleWork(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAlmostEmptyWindowsMoveAJobEarly(t *testing.T) {
+	for _, c := range []struct {
+		events uint64
+		rest   float64
+		want   bool
+	}{{1, 9, true}, {10, 9, false}, {1, 2, false}} {
+		s := Stint{Work: windowsOf(c.events, time.Microsecond).Work, Workers: 1, Rest: c.rest}
+		s.Took = time.Duration(s.Windows) * 500 * time.Microsecond
+		if s.IsFarTooSparse() != c.want {
+			t.Errorf("%+v is far too sparse: %t", c, !c.want)
+		}
+	}
+}
