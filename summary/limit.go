@@ -150,7 +150,7 @@ func sharesOf(s node.Spent, wall time.Duration) (shares Shares) {
 // blame sets WaitingFor. The time that even the busiest node waits is the cost of exchanging
 // messages. Any longer wait of the other nodes is a wait for the busiest one.
 func (l *Limit) blame(outside string) {
-	if len(l.Nodes) == 0 || outside != "" {
+	if len(l.Nodes) <= 1 || outside != "" {
 		l.WaitingFor = cmp.Or(outside, "regions")
 		return
 	}

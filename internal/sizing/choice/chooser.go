@@ -141,7 +141,7 @@ func (c *Chooser) Review(p Period) Verdict {
 	case p.Regions > 1:
 		v.Speculative = true
 	case p.Size < SmallSize && !p.hasSlowEvents():
-	case p.Movable && p.repays(p.Busy/4) && c.Costs.SavesCheaply(p.Work, p.StateBytes()):
+	case p.Movable && p.repays(p.Busy/4) && c.Costs.SavesCheaply(p.Work, c.ofOneWorker(p.StateBytes())):
 		v.Layout = Layout{Regions: c.SpeculativeRegions, Speculative: true}
 	default:
 		return c.reviewRegions(p)
@@ -229,9 +229,13 @@ func (c *Chooser) BestRegions(w Work, now int) int {
 // speculationBeatsWaiting reports whether the same regions would have been slower without speculation.
 func (c *Chooser) speculationBeatsWaiting(p Period) bool {
 	waiting := time.Duration(p.Windows)*windowTime + time.Duration(p.Events)*waitingEventTime
-	savesCheaply := c.Costs.saving(p.SavedBytes) <= max(waiting, p.Busy/savingShare)
+	savesCheaply := c.Costs.saving(c.ofOneWorker(p.SavedBytes)) <= max(waiting, p.Busy/savingShare)
 	return savesCheaply && p.Speculation.BeatsWaiting(p.Events)
 }
+
+// ofOneWorker returns the part of the saved bytes that delays a run. About half of the workers save
+// at the same time.
+func (c *Chooser) ofOneWorker(bytes uint64) uint64 { return bytes / uint64(max(c.Workers/2, 1)) }
 
 // reviewSpeculation compares a speculative period with what the best conservative regions would
 // have taken.

@@ -162,3 +162,13 @@ func TestManyWorkersChangeTheirSpeculatingRegionsAtMostOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestManyWorkersShareTheSavingOfStates(t *testing.T) {
+	p := Period{Work: Work{Events: 6000, Windows: 120, Busy: 10 * time.Millisecond}, SavedBytes: 6000 * 2500}
+	p.Speculation.Kept = p.Events
+	for workers, want := range map[int]bool{2: false, 16: true} {
+		if c := (Chooser{Costs: Usual(0), Workers: workers}); c.speculationBeatsWaiting(p) != want {
+			t.Errorf("%d workers go on speculating: %t", workers, !want)
+		}
+	}
+}
