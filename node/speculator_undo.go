@@ -246,7 +246,8 @@ func (s *speculator) commitEvents(edge sim.Time) (kept uint64) {
 			r.dropped++
 		}
 		if r.blobs.used > 0 && r.isLarge(m) {
-			if data := r.blobs.take(m.Body.A); ev.caused != fromQueue { // no checkpoint has seen it
+			data := r.blobs.take(m.Body.A)
+			if ev.caused != fromQueue { // no checkpoint has seen it
 				s.spareBlobs.keep(data)
 			}
 		}

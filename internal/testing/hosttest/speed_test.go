@@ -75,8 +75,8 @@ func TestSpeedOnTwoCores(t *testing.T) { onTwoCores(t, speedCases(t)) }
 // TestSpeedWithTinyLookaheads does the same for models that speculate.
 //
 // The times are from the first event to the last, and repetitions differ by up to a third. On two
-// EPYC cores, the four cases gain 1.15, 1.59, 1.19 and 1.41 on two workers, and undo 1 to 4% of their
-// events. Two nodes hand such a job over to one of them.
+// EPYC cores, the four cases undo less than 1% of their events; docs/PERFORMANCE.md has their gains.
+// Two nodes hand such a job over to one of them.
 //
 // Conservative nodes are far slower: with --end 3s, phold-16384 took 14 to 20 s on two of them, on a
 // busy machine.
