@@ -11,6 +11,8 @@ import (
 
 // The other random models often do what ends a window. A tangle does only what can be undone, and
 // on so few instants that late messages, claims, births and removals keep meeting.
+//
+//simnode:race
 func TestRandomTanglesSpeculate(t *testing.T) {
 	t.Parallel()
 	if err := speculateOnSeeds(t, 300, func(r *sim.Rand) func() *sim.Program { return drawTangle(t, r.Uint64()) }); err != nil {
